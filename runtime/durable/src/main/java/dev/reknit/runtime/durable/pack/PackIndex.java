@@ -15,14 +15,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The index takes at most a fixed share of the heap, whatever the size of the pack. It keeps the {@link Line} of
  * every block while those fit, and otherwise that of every second block, every fourth, and so on. A <i>page</i> is a
- * kept line with those up to the next. A lookup reads one page from the stored index. If that is damaged, the page is
- * derived from its blocks.
+ * kept line with those up to the next. A lookup reads one page from the stored index. If that is damaged, or an
+ * earlier release has written it in long records, the page is derived from its blocks.
  */
 final class PackIndex {
     private static final int HEAP_DIVISOR = 64;
 
     /** The heap space of a line, without the characters of its key. */
     private static final int LINE_BYTES = 112;
+
+    /** Reading this many blocks takes about as long as reading one long record of the stored index. */
+    private static final int BLOCKS_PER_LONG_RECORD = 256;
 
     /** The trailer begins within this many bytes of the end, even if it is encrypted. */
     private static final int TRAILER_BYTES = 96;
@@ -225,21 +228,36 @@ final class PackIndex {
     }
 
     private List<Line> readPage(Line start, int count) {
-        List<Line> lines = new ArrayList<>(count);
-        if (start.record != 0) {
+        if (start.record == 0) { // The index was rebuilt.
+            return derive(start, count);
+        }
+        if (hasLongRecords && count <= BLOCKS_PER_LONG_RECORD) {
             try {
-                IndexInput from = new IndexInput(file, start.record, start.position);
-                while (lines.size() < count) {
-                    lines.add(Line.read(from));
-                }
-                return lines;
-            } catch (StoreCorruptException damaged) {
-                damage = damaged;
-                lines.clear();
+                return derive(start, count);
+            } catch (StoreCorruptException damagedBlock) {
+                // The stored index still leads to the intact blocks.
             }
         }
+        try {
+            IndexInput from = new IndexInput(file, start.record, start.position);
+            List<Line> lines = new ArrayList<>(count);
+            while (lines.size() < count) {
+                lines.add(Line.read(from));
+            }
+            return lines;
+        } catch (StoreCorruptException damaged) {
+            damage = damaged;
+            return derive(start, count);
+        }
+    }
+
+    private List<Line> derive(Line start, int count) {
+        List<Line> lines = new ArrayList<>(count);
         for (long at = start.offset; lines.size() < count; ) {
             PackFile.Item block = file.read(at);
+            if (block.type() != Pack.BLOCK) {
+                throw file.damaged(at, "a block is missing");
+            }
             lines.add(Line.of(block.data(), at));
             at = block.next();
         }
