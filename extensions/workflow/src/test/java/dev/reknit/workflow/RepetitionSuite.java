@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -96,6 +97,15 @@ public abstract class RepetitionSuite extends VirtualTimeFixture {
             return charge.call();
         }
 
+        /** The build demands the declaration. */
+        @Step
+        @Idempotent(false)
+        String onOwnExecutor() throws Exception {
+            FutureTask<String> task = new FutureTask<>(this::pay);
+            new Thread(task).start();
+            return task.get();
+        }
+
         @Step
         @Atomic
         static String atomic(Callable<String> charge) throws Exception {
@@ -157,12 +167,13 @@ public abstract class RepetitionSuite extends VirtualTimeFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pooled", "declared", "atomic", "fallback"})
+    @ValueSource(strings = {"pooled", "declared", "executor", "atomic", "fallback"})
     public void crashAfterANonIdempotentCall_blocksTheRun_untilItsStepIsCompleted(String step) {
         first.isDown = true;
         startAndCrashAfterTheCharge(() -> switch (step) {
             case "pooled" -> payments.pooled();
             case "declared" -> Payments.declared(() -> "" + charges.add("second"));
+            case "executor" -> payments.onOwnExecutor();
             case "atomic" -> Payments.atomic(payments::pay);
             default -> payments.inFallback();
         });

@@ -9,6 +9,7 @@ import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.select.QualifierLookup.Qualifiers;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,6 +27,7 @@ final class ReachedCalls {
     /** Limits the class files that are read for one method. The nearest classes come first. */
     private static final int MAX_CLASSES = 50;
 
+    private static final String ASYNC = "Lorg/springframework/scheduling/annotation/Async;";
     private static final String RETROFIT_CALL = "retrofit2/Call";
 
     /** The types through which the supported clients send a request, including requests that are ready to be sent. */
@@ -71,6 +73,18 @@ final class ReachedCalls {
     private final Application application;
     private final CodeUses code;
 
+    /** The purpose of a search, which determines the methods that it enters. */
+    enum Search {
+        /** The HTTP requests that a policy may repeat. */
+        REQUESTS,
+        /** The effects that a policy may repeat. */
+        EFFECTS,
+        /** The effects of a step. Those of a workflow that it calls belong to another run. */
+        EFFECTS_OF_STEP,
+        /** The effects of a workflow's body, without those of steps and other workflows. */
+        EFFECTS_OF_BODY
+    }
+
     /** A method with the class that declares it. */
     private record Callee(ClassModel owner, MethodModel method) {}
 
@@ -90,7 +104,7 @@ final class ReachedCalls {
     String findHttpRequest(Use start) {
         String retrofitCall = null;
         boolean hasAnnotatedRequest = false;
-        for (Use each : reachedFrom(List.of(start), /* entersHttpCalls= */ false)) {
+        for (Use each : reachedFrom(List.of(start), Search.REQUESTS)) {
             Callee callee = resolve(each);
             Idempotency annotated =
                     callee == null ? Idempotency.NO_REQUEST : Requests.ofAnnotations(callee.method, index);
@@ -148,45 +162,62 @@ final class ReachedCalls {
      * @param isLazy whether the call returns a publisher, so that even its direct calls may do their work elsewhere
      */
     @Nullable
-    String findEffectOnOtherThread(Use start, boolean isLazy) {
-        Set<Use> reached = reachedFrom(List.of(start), /* entersHttpCalls= */ true);
+    String findEffectOnOtherThread(Use start, boolean isLazy, Search search) {
         List<Use> tasks = new ArrayList<>();
         boolean leavesThread = false;
-        for (Use each : reached) {
+        for (Use each : reachedFrom(List.of(start), search)) {
             Callee callee = resolve(each);
-            // The work of a publisher starts on the thread of its subscription, even if the caller blocks.
-            if (callee != null && hasEffect(callee) && (isLazy || DeferredWork.startsLater(callee.method, index))) {
-                return name(each);
+            if (callee != null && !each.equals(start)) {
+                if (isRecordedApart(callee, search)) {
+                    continue;
+                } else if (isAsync(callee)) {
+                    tasks.add(each);
+                }
+                // The work of a publisher starts on the thread of its subscription, even if the caller blocks.
+                if (hasEffect(callee) && (isLazy || DeferredWork.startsLater(callee.method, index))) {
+                    return name(each);
+                } else if (hasEffect(callee)) {
+                    continue; // The runtime sees this call, which stands for all that it hands over.
+                }
             }
             if (handsOverTask(each)) {
                 leavesThread = true;
                 tasks.addAll(tasksOf(each));
             }
         }
-        if (!leavesThread) {
-            return null;
-        }
         // The method's own tasks always count, since they may reach the executor as the arguments of another method.
-        tasks.addAll(tasksOf(start));
-        for (Use each : reachedFrom(tasks, /* entersHttpCalls= */ true)) {
+        tasks.addAll(leavesThread ? tasksOf(start) : List.of());
+        tasks.removeIf(each -> isRecordedApart(resolve(each), search));
+        for (Use each : reachedFrom(tasks, search)) {
             Callee callee = resolve(each);
-            if (callee != null && hasEffect(callee)) {
+            if (callee != null && hasEffect(callee) && !isRecordedApart(callee, search)) {
                 return name(each);
             }
         }
         return null;
     }
 
+    private static boolean isAsync(Callee callee) {
+        return callee.method.annotation(ASYNC).isPresent()
+                || (!callee.method.isInitializer()
+                        && callee.owner.annotation(ASYNC).isPresent());
+    }
+
+    private static boolean isRecordedApart(@Nullable Callee callee, Search search) {
+        if (callee == null) {
+            return false;
+        }
+        boolean isWorkflow = callee.method.annotation(WorkflowMethods.WORKFLOW).isPresent();
+        boolean isStep = callee.method.annotation(WorkflowMethods.STEP).isPresent();
+        return search == Search.EFFECTS_OF_BODY ? isWorkflow || isStep : search == Search.EFFECTS_OF_STEP && isWorkflow;
+    }
+
     private boolean hasEffect(Callee callee) {
         return qualifiers(callee).isDeclaredNotIdempotent() && isGuarded(callee);
     }
 
-    /**
-     * Returns the given methods and those that they call, breadth-first. Enters no callee that is declared idempotent.
-     *
-     * @param entersHttpCalls whether to enter the callees that {@linkplain #declaresItsRequests declare their requests}
-     */
-    private Set<Use> reachedFrom(List<Use> starts, boolean entersHttpCalls) {
+    /** Returns the given methods and those that they call, breadth-first. Enters no callee that is declared. */
+    private Set<Use> reachedFrom(List<Use> starts, Search search) {
         Set<Use> reached = new LinkedHashSet<>(starts);
         List<Use> pending = new ArrayList<>(reached);
         Set<String> classes = new HashSet<>();
@@ -195,7 +226,11 @@ final class ReachedCalls {
             if (callee == null || (classes.size() == MAX_CLASSES && !classes.contains(callee.owner.name()))) {
                 continue;
             }
-            if (entersHttpCalls ? isIdempotent(callee) : i >= starts.size() && declaresItsRequests(callee)) {
+            boolean isCalled = i >= starts.size();
+            boolean isDeclared = search == Search.REQUESTS
+                    ? isCalled && declaresItsRequests(callee)
+                    : isIdempotent(callee) || (isCalled && (hasEffect(callee) || isRecordedApart(callee, search)));
+            if (isDeclared) {
                 continue;
             }
             classes.add(callee.owner.name());

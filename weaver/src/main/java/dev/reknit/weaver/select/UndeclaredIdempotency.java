@@ -10,9 +10,11 @@ import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.select.QualifierLookup.Qualifiers;
+import dev.reknit.weaver.select.ReachedCalls.Search;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>it has the classifier for SQL or gRPC;
  *   <li>it may start a non-idempotent call on a thread of the application, which marks do not reach.
  * </ul>
+ *
+ * <p>The last case also applies to a step, which a crash repeats, and to the body of a workflow.
  */
 final class UndeclaredIdempotency {
     private static final String PROBE = "Ldev/reknit/Probe;";
@@ -50,9 +54,34 @@ final class UndeclaredIdempotency {
     /** Checks a method of the class. */
     void check(MethodPlan plan, Problems problems) {
         Applied repeating = plan.repeatingPolicy();
-        if (repeating == null) {
+        if (repeating != null) {
+            checkRepeated(plan, repeating, problems);
+        }
+        if (plan.isRecorded() && !problems.hasErrors()) {
+            checkRecorded(plan, problems);
+        }
+    }
+
+    private void checkRecorded(MethodPlan plan, Problems problems) {
+        Applied step = plan.applied(PolicyAnnotation.STEP);
+        if (step != null && lookup.ofPlan(plan).isDeclared()) {
             return;
         }
+        Search search = step != null ? Search.EFFECTS_OF_STEP : Search.EFFECTS_OF_BODY;
+        String callee =
+                calls().findEffectOnOtherThread(ReachedCalls.use(type, plan.method()), /* isLazy= */ false, search);
+        if (callee != null) {
+            Applied recorded = step != null ? step : Objects.requireNonNull(plan.applied(PolicyAnnotation.WORKFLOW));
+            problems.error(
+                    new Subject(type, plan.method(), null, recorded.values(), index),
+                    "may repeat " + callee + ", which is not idempotent and may start on another thread, after a crash; "
+                            + (step != null
+                                    ? "add @Idempotent(false), or @Idempotent if executing the step twice is safe"
+                                    : "call it in a @Step with @Idempotent(false)"));
+        }
+    }
+
+    private void checkRepeated(MethodPlan plan, Applied repeating, Problems problems) {
         Qualifiers qualifiers = lookup.ofPlan(plan);
         if (qualifiers.isDeclared()) {
             return;
@@ -66,7 +95,7 @@ final class UndeclaredIdempotency {
         String risk = risk(method, qualifiers, plan.isResilient(), List.of(start));
         if (risk == null) {
             boolean isLazy = !method.isSuspend() && DeferredWork.isGuarded(method, index);
-            String callee = calls().findEffectOnOtherThread(start, isLazy);
+            String callee = calls().findEffectOnOtherThread(start, isLazy, Search.EFFECTS);
             risk = callee == null ? null : callee + ", which is not idempotent and may start on another thread";
         }
         if (risk != null) {

@@ -10,6 +10,8 @@ import dev.reknit.Idempotent;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.classify.GrpcFailures;
 import dev.reknit.runtime.classify.HttpFailures;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.springframework.scheduling.annotation.Async;
 
 /** The build asks for {@code @Idempotent} where a policy may repeat an effect that the runtime cannot see. */
 @SuppressWarnings({"NullAway", "UnusedVariable", "FutureReturnValueIgnored"})
@@ -377,6 +380,104 @@ class UndeclaredIdempotencyTest {
     @Test
     void effectOnAnotherThread_needsADeclaration() {
         assertThat(refused(Checkout.class)).containsExactly("byAnotherClass", "byATask", "byAnArgument");
+    }
+
+    static class Mailer {
+        @Async
+        @Idempotent(false)
+        void send() {}
+
+        @Async
+        void log() {}
+    }
+
+    static class Steps {
+        Mailer mailer;
+        Payments payments;
+        ExecutorService executor;
+
+        @Step
+        void onOwnExecutor() throws Exception {
+            executor.submit(() -> payments.charge()).get();
+        }
+
+        @Step(undo = "refund")
+        void onOwnThread() {
+            payments.charge();
+        }
+
+        void refund(boolean hasReturned) {
+            payments.chargeLater().join();
+        }
+
+        @Step
+        @Idempotent(false)
+        void declared() {
+            executor.submit(new Charge(payments));
+        }
+
+        @Step
+        @Idempotent
+        void withStepKey() {
+            executor.submit(new Charge(payments));
+        }
+
+        @Step
+        void throughADeclaredMethod() {
+            chargeElsewhere();
+        }
+
+        @Idempotent(false)
+        void chargeElsewhere() {
+            executor.submit(new Charge(payments));
+        }
+
+        @Step
+        void throughSpring() {
+            mailer.send();
+        }
+
+        @Step
+        void withOtherTasks() {
+            executor.submit(() -> {});
+            mailer.log();
+        }
+
+        @Step
+        void startingARun() {
+            executor.submit(this::body);
+        }
+
+        @Workflow
+        void body() {
+            declared();
+            withStepKey();
+        }
+    }
+
+    static class Body {
+        @Workflow
+        void order() {
+            CompletableFuture.runAsync(Body::charge).join();
+        }
+
+        @Idempotent(false)
+        static void charge() {}
+    }
+
+    @Test
+    void effectOfAStepOnAnotherThread_needsADeclaration() {
+        assertThat(refused(Steps.class)).containsExactly("onOwnExecutor", "refund", "throughSpring");
+    }
+
+    @Test
+    void effectOfABodyOnAnotherThread_needsAStep() {
+        assertThat(problems(Body.class))
+                .filteredOn(each -> each.severity() == Problem.Severity.ERROR)
+                .singleElement()
+                .extracting(Problem::message)
+                .asString()
+                .contains("Body.charge", "call it in a @Step with @Idempotent(false)");
     }
 
     @Test
