@@ -12,8 +12,19 @@ import dev.reknit.Workflow;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.workflow.internal.Hooks;
 import dev.reknit.workflow.internal.StoredRecord;
+import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringReader;
 import java.io.StringWriter;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.text.DateFormat;
+import java.text.DecimalFormat;
+import java.text.SimpleDateFormat;
+import java.time.Clock;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,24 +32,32 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Date;
+import java.util.Formatter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +133,7 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
         final Map<String, Set<String>> seen = Collections.synchronizedMap(new LinkedHashMap<>());
 
         final Object gateway = new Invoice();
+        final Object log = new PrintWriter(new StringWriter());
 
         @Workflow(name = "generated")
         String generated(@Key long seed) {
@@ -331,10 +351,12 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
             shop.<BitSet>edit(bits, each -> each.set(4));
             shop.<StringWriter>edit(text, each -> each.write("x"));
             shop.<ByteArrayOutputStream>edit(bytes, each -> each.write(7));
+            Formatter formatter = new Formatter(Locale.ROOT);
+            shop.<Formatter>edit(formatter, each -> each.format("%03d", 5));
             Workflows.sleep(HOUR);
-            return bits + " " + text + " " + Arrays.toString(bytes.toByteArray());
+            return bits + " " + text + " " + Arrays.toString(bytes.toByteArray()) + " " + formatter;
         };
-        assertThat(start(this::run).await(HOUR)).isEqualTo("{4} x [7]");
+        assertThat(start(this::run).await(HOUR)).isEqualTo("{4} x [7] 005");
     }
 
     @ParameterizedTest
@@ -356,6 +378,66 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
         time.advance(HOUR);
         assertThat(run.state()).isEqualTo(RunState.BLOCKED);
         assertThat(run.reason()).contains("cannot be restored. Pass or return data");
+    }
+
+    static final class CountingStream extends OutputStream {
+        int count;
+
+        @Override
+        public void write(int value) {
+            count++;
+        }
+    }
+
+    @Test
+    public void changeOfAnOpaqueObject_blocksTheRun() {
+        Map<String, Callable<?>> bodies = Map.of(
+                "MessageDigest", () -> change(MessageDigest.getInstance("SHA-256"), each -> each.update((byte) 1)),
+                "PrintWriter", () -> change(new PrintWriter(new StringWriter()), each -> each.print(1)),
+                "PrintStream", () -> change(new Formatter(new PrintStream(new ByteArrayOutputStream())), each -> {}),
+                "BufferedReader", () -> change(List.of(new BufferedReader(new StringReader("a"))), each -> {}),
+                "CountingStream", () -> change(new CountingStream(), each -> each.write(1)),
+                "SplittableRandom", () -> change(new SplittableRandom(1), SplittableRandom::nextInt),
+                "CompletableFuture", () -> change(new CompletableFuture<>(), each -> each.complete(1)),
+                "DecimalFormat", () -> change(new DecimalFormat("0"), each -> each.setMinimumFractionDigits(2)),
+                "SimpleDateFormat", () -> change(new SimpleDateFormat("y"), each -> each.applyPattern("M")),
+                "ProcessBuilder", () -> change(new ProcessBuilder(), each -> each.command("ls")));
+        bodies.forEach((type, body) -> {
+            script.code = body::call;
+            WorkflowRun run = start(() -> script.run(type, 1));
+            time.advance(HOUR);
+            assertThat(run.state()).as(type).isEqualTo(RunState.BLOCKED);
+            assertThat(run.reason()).contains(type, "cannot be restored. Pass or return data");
+            run.cancel();
+            time.advance(HOUR);
+        });
+    }
+
+    private <T> Object change(T argument, Consumer<T> change) {
+        shop.edit(argument, change);
+        Workflows.sleep(HOUR);
+        return "done";
+    }
+
+    @Test
+    public void opaqueServicesAndValues_blockNothing() {
+        script.code = () -> {
+            shop.<DateFormat>edit(new SimpleDateFormat("y"), each -> each.format(new Date(0)));
+            shop.<DecimalFormat>edit(new DecimalFormat("0.0"), each -> each.format(1.25));
+            shop.<PrintWriter>edit(shop.log, each -> each.print(1));
+            return change(
+                    List.of(
+                            System.out,
+                            new SecureRandom(),
+                            new Object(),
+                            Function.identity(),
+                            Collectors.toList(),
+                            Clock.systemUTC(),
+                            new X500Principal("CN=shop"),
+                            CompletableFuture.completedFuture(1)),
+                    any -> {});
+        };
+        assertThat(start(this::run).await(HOUR)).isEqualTo("done");
     }
 
     @Test

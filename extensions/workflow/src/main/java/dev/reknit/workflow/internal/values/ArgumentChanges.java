@@ -177,7 +177,7 @@ public final class ArgumentChanges {
             }
             if (cell.write() == null) {
                 return describe(cell) + " may have changed, and cannot be restored. Pass or return data instead,"
-                        + " such as a list or a string";
+                        + " such as a list or a string, or keep a service in a field of the step's class";
             }
             if (stored[3] instanceof String problem) {
                 return describe(cell) + " was changed, and cannot be saved: " + problem

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Formatter;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -171,8 +172,12 @@ final class ArgumentParts {
             reach(writer.getBuffer(), Fingerprint.mix(part.label, 0), part.isCaptured);
         } else if (type == ByteArrayOutputStream.class) {
             examineBytes(part, (ByteArrayOutputStream) object);
+        } else if (object instanceof Formatter formatter) {
+            reach(formatter.out(), Fingerprint.mix(part.label, 0), part.isCaptured);
         } else if (object instanceof BitSet || StateTypes.isPlatform(type) || isTrackedCursor(object)) {
             examineValue(part);
+        } else {
+            examineIfOpaque(part);
         }
     }
 
@@ -237,7 +242,7 @@ final class ArgumentParts {
             return;
         }
         if (HiddenState.isCursor(object)) {
-            cells.add(new Cell(part, part.label, null, () -> one(true), null, NONE, () -> 0L, true));
+            assumeChanged(part);
             return;
         }
         Class<?> type = object instanceof BitSet ? BitSet.class : object.getClass();
@@ -258,7 +263,30 @@ final class ArgumentParts {
             };
             Supplier<@Nullable Object[]> read = () -> saved.isUnchanged() ? NONE : one(values.copy(object));
             cells.add(new Cell(part, part.label, null, read, write, NONE, () -> hash, true));
+        } else if (codec == null) {
+            examineIfOpaque(part);
         }
+    }
+
+    private void examineIfOpaque(Part part) {
+        if (!HiddenState.isOpaque(part.object) || services().containsKey(part.object)) {
+            return;
+        }
+        Supplier<String> text = HiddenState.textOfOpaque(part.object);
+        if (text == null) {
+            assumeChanged(part);
+            return;
+        }
+        try {
+            watch(part, text);
+        } catch (RuntimeException unreadable) {
+            assumeChanged(part);
+        }
+    }
+
+    /** Adds a cell that cannot be written, and always counts as changed. */
+    private void assumeChanged(Part part) {
+        cells.add(new Cell(part, part.label, null, () -> one(true), null, NONE, () -> 0L, true));
     }
 
     private void examineBytes(Part part, ByteArrayOutputStream stream) {

@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal.values;
 
 import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.codecs.TypeRules;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.CharArrayWriter;
@@ -8,18 +9,28 @@ import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.text.DateFormat;
+import java.text.Format;
+import java.text.MessageFormat;
 import java.util.DoubleSummaryStatistics;
 import java.util.Enumeration;
 import java.util.IntSummaryStatistics;
 import java.util.Iterator;
 import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.Spliterator;
 import java.util.StringJoiner;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.DoubleAccumulator;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +54,52 @@ final class HiddenState {
     /** Returns whether an object of the JDK has a position that cannot be read, so that any step may have moved it. */
     static boolean isCursor(Object object) {
         return object instanceof Iterator<?> || object instanceof Enumeration<?> || object instanceof Spliterator<?>;
+    }
+
+    /**
+     * Returns whether an object may have state that can neither be read by fields nor restored by a codec. Such are
+     * most classes of the JDK, and all subclasses of its streams, digests and the like.
+     */
+    static boolean isOpaque(Object object) {
+        Class<?> type = object.getClass();
+        if (!CapturableTypes.isRefused(type) || type.isHidden() || isOfProcess(object)) {
+            return false;
+        }
+        // A class without a rule of its own counts as a value if none of its fields can be assigned.
+        return hasOwnRule(type)
+                || Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                        .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                        .anyMatch(each -> (each.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0);
+    }
+
+    private static boolean hasOwnRule(Class<?> refused) {
+        return Objects.requireNonNull(TypeRules.find(refused)).reach() != TypeRules.Reach.EXACT;
+    }
+
+    /** Returns whether an object has no state that a body could create again. */
+    @SuppressWarnings("SystemOut") // The streams are only compared.
+    private static boolean isOfProcess(Object object) {
+        return object == System.out
+                || object == System.err
+                || object instanceof Thread
+                || object instanceof SecureRandom
+                || object instanceof ThreadLocalRandom;
+    }
+
+    /** Returns a reader of a text that changes with an opaque object; null if there is no such text. */
+    static @Nullable Supplier<String> textOfOpaque(Object object) {
+        if (object instanceof Future<?> future) {
+            return () -> Boolean.toString(future.isDone());
+        } else if (object instanceof CountDownLatch latch) {
+            return () -> Long.toString(latch.getCount());
+        } else if (object instanceof DateFormat format) { // Its serialized form has the last date that it formatted.
+            return () -> format.hashCode() + " " + format.getTimeZone().getID() + " " + format.isLenient();
+        } else if (object instanceof MessageFormat format) {
+            return format::toPattern;
+        }
+        boolean isInSerializedForm =
+                object instanceof Format || (object instanceof Serializable && !hasOwnRule(object.getClass()));
+        return isInSerializedForm ? () -> serializedForm(object) : null;
     }
 
     /** Returns a reader of a text that changes with an object of the JDK; null if there is no such text. */
