@@ -9,10 +9,13 @@
 
     <artifactId>reknit-opentelemetry</artifactId>
     <name>Reknit: OpenTelemetry</name>
-    <description>Spans for attempts, events and metrics for OpenTelemetry.</description>
+    <description>Spans for attempts and workflows, events and metrics for OpenTelemetry.</description>
 
     <properties>
+        <!-- The dependency is the newest, because Maven may select it for an application, and a newer SDK would fail on an older API. -->
         <opentelemetry.version>1.68.0</opentelemetry.version>
+        <!-- The version of Spring Boot 3.5. OldApiTest compiles the sources against it, and runs them on it. -->
+        <opentelemetry.oldest>1.49.0</opentelemetry.oldest>
     </properties>
 
     <dependencies>
@@ -33,6 +36,11 @@
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-testkit</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -71,34 +79,70 @@
                     </archive>
                 </configuration>
             </plugin>
-            <!-- For OldApiTest: the API of Spring Boot 3.5, the last one that is too old, and the lowest supported. -->
+            <plugin>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-maven-plugin</artifactId>
+                <version>${project.version}</version>
+                <executions>
+                    <execution>
+                        <goals>
+                            <goal>weave-tests</goal>
+                        </goals>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
-                        <id>old-apis</id>
+                        <id>oldest</id>
                         <phase>generate-test-resources</phase>
                         <goals>
                             <goal>copy</goal>
                         </goals>
                         <configuration>
-                            <outputDirectory>${project.build.directory}/old-apis</outputDirectory>
+                            <outputDirectory>${project.build.directory}/oldest</outputDirectory>
                             <artifactItems>
                                 <artifactItem>
                                     <groupId>io.opentelemetry</groupId>
                                     <artifactId>opentelemetry-api</artifactId>
-                                    <version>1.49.0</version>
+                                    <version>${opentelemetry.oldest}</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>io.opentelemetry</groupId>
-                                    <artifactId>opentelemetry-api</artifactId>
-                                    <version>1.59.0</version>
+                                    <artifactId>opentelemetry-context</artifactId>
+                                    <version>${opentelemetry.oldest}</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>io.opentelemetry</groupId>
-                                    <artifactId>opentelemetry-api</artifactId>
-                                    <version>1.60.0</version>
+                                    <artifactId>opentelemetry-sdk</artifactId>
+                                    <version>${opentelemetry.oldest}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.opentelemetry</groupId>
+                                    <artifactId>opentelemetry-sdk-common</artifactId>
+                                    <version>${opentelemetry.oldest}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.opentelemetry</groupId>
+                                    <artifactId>opentelemetry-sdk-logs</artifactId>
+                                    <version>${opentelemetry.oldest}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.opentelemetry</groupId>
+                                    <artifactId>opentelemetry-sdk-metrics</artifactId>
+                                    <version>${opentelemetry.oldest}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.opentelemetry</groupId>
+                                    <artifactId>opentelemetry-sdk-testing</artifactId>
+                                    <version>${opentelemetry.oldest}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.opentelemetry</groupId>
+                                    <artifactId>opentelemetry-sdk-trace</artifactId>
+                                    <version>${opentelemetry.oldest}</version>
                                 </artifactItem>
                             </artifactItems>
                         </configuration>

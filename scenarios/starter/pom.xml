@@ -20,6 +20,14 @@
         </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-opentelemetry</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
             <artifactId>reknit-maven-plugin</artifactId>
             <version>${project.version}</version>
         </dependency>

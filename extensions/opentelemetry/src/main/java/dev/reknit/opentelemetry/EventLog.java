@@ -9,12 +9,14 @@ import dev.reknit.runtime.event.OccurrenceListener;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.logs.LogRecordBuilder;
 import io.opentelemetry.api.logs.Logger;
-import io.opentelemetry.api.logs.LoggerProvider;
 import io.opentelemetry.api.logs.Severity;
 import io.opentelemetry.context.Context;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,20 +38,9 @@ final class EventLog implements OccurrenceListener {
     };
 
     private final Logger logger;
-    private final boolean hasExceptions =
-            ApiVersion.supports(() -> discardedRecord().setException(new Throwable()));
 
     EventLog(OpenTelemetry telemetry) {
         logger = telemetry.getLogsBridge().loggerBuilder(SCOPE).build();
-    }
-
-    /** Returns whether the API has named log records. */
-    static boolean isSupported() {
-        return ApiVersion.supports(() -> discardedRecord().setEventName(SCOPE));
-    }
-
-    private static LogRecordBuilder discardedRecord() {
-        return LoggerProvider.noop().get(SCOPE).logRecordBuilder();
     }
 
     @Override
@@ -61,12 +52,12 @@ final class EventLog implements OccurrenceListener {
     public void on(Occurrence occurrence) {
         Event event = occurrence.event();
         LogRecordBuilder record = logger.logRecordBuilder()
-                .setEventName("reknit." + event.topic() + "." + name(event))
                 .setTimestamp(occurrence.time())
                 .setContext(Context.current())
                 .setSeverity(severity(event))
                 .setSeverityText(event.severity().name())
                 .setBody(event.message());
+        ApiVersions.setEventName(record, "reknit." + event.topic() + "." + name(event));
         Events.fields(event, (name, value) -> {
             if (value instanceof Long || value instanceof Integer) {
                 record.setAttribute("reknit." + name, ((Number) value).longValue());
@@ -74,10 +65,20 @@ final class EventLog implements OccurrenceListener {
                 record.setAttribute("reknit." + name, String.valueOf(value));
             }
         });
-        if (hasExceptions) {
-            FAILURE.get(event.getClass()).map(each -> failure(each, event)).ifPresent(record::setException);
-        }
+        FAILURE.get(event.getClass()).map(each -> failure(each, event)).ifPresent(each -> setException(record, each));
         record.emit();
+    }
+
+    private static void setException(LogRecordBuilder record, Throwable failure) {
+        StringWriter trace = new StringWriter();
+        failure.printStackTrace(new PrintWriter(trace));
+        Class<?> type = failure.getClass();
+        record.setAttribute("exception.type", Objects.requireNonNullElse(type.getCanonicalName(), type.getName()));
+        record.setAttribute("exception.stacktrace", trace.toString());
+        String message = failure.getMessage();
+        if (message != null) {
+            record.setAttribute("exception.message", message);
+        }
     }
 
     private static @Nullable Throwable failure(Method accessor, Event event) {

@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Tracing;
 import dev.reknit.runtime.event.Listener;
 import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.Tracer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,8 +15,8 @@ import java.util.List;
  * ReknitTelemetry.with(openTelemetry).start();
  * }</pre>
  *
- * <p>This needs OpenTelemetry 1.60 or newer. With an older API, one warning is printed, and events lack their
- * exceptions or are not exported.
+ * <p>This needs OpenTelemetry 1.49 or newer. While spans are exported, each run of a workflow stores the trace context
+ * of its start, and continues that trace in any process.
  *
  * <p>A call whose first attempt succeeds has no spans. It is still slower, because its attempt is published.
  */
@@ -42,12 +43,12 @@ public final class ReknitTelemetry implements AutoCloseable {
             this.telemetry = telemetry;
         }
 
-        /** Sets whether to create a span for each attempt of a call whose first attempt failed. */
+        /** Sets whether to create spans for workflows, and for the calls whose first attempt failed. */
         public Builder spans(boolean wanted) {
             return spans(wanted ? Tracing.Spans.RETRIED : Tracing.Spans.NONE);
         }
 
-        /** Selects the calls for which spans are created. */
+        /** Selects the calls for which spans are created. Workflows have spans unless that is {@code NONE}. */
         public Builder spans(Tracing.Spans wanted) {
             spans = wanted;
             return this;
@@ -77,9 +78,11 @@ public final class ReknitTelemetry implements AutoCloseable {
         public ReknitTelemetry start(Environment environment) {
             List<Runnable> endings = new ArrayList<>();
             if (spans != Tracing.Spans.NONE) {
-                endings.add(environment.trace(new TelemetryTracing(telemetry.getTracer(EventLog.SCOPE)), spans)::close);
+                Tracer tracer = telemetry.getTracer(EventLog.SCOPE);
+                endings.add(environment.trace(new TelemetryTracing(tracer), spans)::close);
+                endings.add(TelemetryRuns.add(environment, new RunTracer(tracer)));
             }
-            if (events && EventLog.isSupported()) {
+            if (events) {
                 Listener log = new EventLog(telemetry);
                 environment.add(log);
                 endings.add(() -> environment.remove(log));

@@ -15,10 +15,15 @@ import org.jspecify.annotations.Nullable;
 public final class TelemetryObserver implements Observer {
     @Override
     public void observe(Environment environment) {
-        if (!"false".equalsIgnoreCase(System.getProperty("reknit/telemetry"))
-                && ApiVersion.supports(() -> GlobalOpenTelemetry.isSet())
-                && GlobalOpenTelemetry.isSet()) {
-            Automatic.of(environment).start(environment);
+        startIfWanted(environment);
+    }
+
+    static void startIfWanted(Environment environment) {
+        Automatic automatic = Automatic.of(environment);
+        if (!automatic.needless
+                && !"false".equalsIgnoreCase(System.getProperty("reknit/telemetry"))
+                && ApiVersions.hasGlobal()) {
+            automatic.start(environment);
         }
     }
 
@@ -27,7 +32,7 @@ public final class TelemetryObserver implements Observer {
     }
 
     private static final class Automatic {
-        private boolean needless;
+        private volatile boolean needless;
         private @Nullable ReknitTelemetry started;
 
         static Automatic of(Environment environment) {

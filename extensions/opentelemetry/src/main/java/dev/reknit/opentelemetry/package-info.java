@@ -1,5 +1,5 @@
 /**
- * Exports attempt spans, events and metrics to OpenTelemetry. Start reading at
+ * Exports the spans of attempts and workflows, events and metrics to OpenTelemetry. Start reading at
  * {@link dev.reknit.opentelemetry.ReknitTelemetry}.
  */
 @NullMarked

@@ -1,103 +1,107 @@
 package dev.reknit.opentelemetry;
 
-import static dev.reknit.runtime.Guard.policy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.Retry;
 import dev.reknit.launcher.ChildJvm;
-import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.Guard;
-import io.opentelemetry.api.OpenTelemetry;
-import io.opentelemetry.api.logs.LogRecordBuilder;
-import io.opentelemetry.api.logs.Logger;
-import io.opentelemetry.api.logs.LoggerBuilder;
-import io.opentelemetry.api.logs.LoggerProvider;
+import dev.reknit.workflow.Workflows;
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.logs.SdkLoggerProvider;
+import io.opentelemetry.sdk.logs.export.SimpleLogRecordProcessor;
+import io.opentelemetry.sdk.testing.exporter.InMemoryLogRecordExporter;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Runs an application with earlier releases of the OpenTelemetry API, which the build copies. */
+/** Compiles and runs this module with the oldest supported OpenTelemetry, which the build copies. */
 @Tag("integration")
 @Timeout(120)
 class OldApiTest {
-    @Test
-    void versionOfSpringBoot35_warnsOnce() throws Exception {
-        assertThat(warnsOnce(run("1.49.0"))).doesNotContain("emit");
-    }
+    @TempDir
+    Path folder;
 
     @Test
-    void versionBeforeTheLowest_warnsOnce_andExportsEventsWithoutExceptions() throws Exception {
-        assertThat(warnsOnce(run("1.59.0"))).contains("emit").doesNotContain("setException");
+    void sources_compile() throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", folder.toString(), "-cp", classPath()));
+        try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
+            files.filter(Files::isRegularFile).forEach(each -> arguments.add(each.toString()));
+        }
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+        int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
+
+        assertThat(status).as(errors.toString(UTF_8)).isZero();
     }
 
     @Test
-    void lowestVersion_exportsEverything() throws Exception {
-        assertThat(run("1.60.0")).contains("setException", "emit").doesNotContain("reknit: WARN");
-    }
-
-    private static String warnsOnce(String output) {
-        assertThat(output.lines().filter(each -> each.startsWith("reknit: WARN")))
-                .singleElement()
-                .asString()
-                .contains("code=OPENTELEMETRY_TOO_OLD", "lowestVersion=1.60.0", "opentelemetry.version");
-        return output;
-    }
-
-    private static String run(String version) throws Exception {
-        String api = Path.of("target", "old-apis", "opentelemetry-api-" + version + ".jar")
-                .toString();
-        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .map(each -> new File(each).getName().startsWith("opentelemetry-api-") ? api : each)
-                .collect(Collectors.joining(File.pathSeparator));
+    void globalInstance_getsSpansAndEvents_fromTheFirstRunAfterItIsSet() throws Exception {
         Process process = ChildJvm.java()
-                .classPath(classPath)
+                .classPath(classPath())
+                .options("-Dreknit.store.default.folder=" + folder)
                 .main(Application.class)
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+
         assertThat(process.waitFor()).as(output).isZero();
-        return output;
+        assertThat(output)
+                .contains("[start trip, step book, step fly, step fly, end trip]")
+                .contains("reknit.retry.attempt_failed java.io.IOException")
+                .doesNotContain("reknit: WARN");
     }
 
-    /** Starts both kinds of export, retries a call, and prints the methods that are called on log records. */
-    static final class Application {
-        private static final Set<Class<?>> LOG_TYPES =
-                Set.of(LoggerProvider.class, LoggerBuilder.class, Logger.class, LogRecordBuilder.class);
+    private static String classPath() throws IOException {
+        try (Stream<Path> oldest = Files.list(Path.of("target", "oldest"))) {
+            Stream<String> others = Stream.of(
+                            System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                    .filter(each -> !new File(each).getName().startsWith("opentelemetry-"));
+            return Stream.concat(oldest.map(Path::toString), others).collect(Collectors.joining(File.pathSeparator));
+        }
+    }
 
+    /** Executes a run without a global instance and one with it, and prints the spans and events. */
+    static final class Application {
         private Application() {}
 
         public static void main(String[] arguments) throws IOException {
-            new TelemetryObserver().observe(Environment.system());
-            ReknitTelemetry telemetry = ReknitTelemetry.with((OpenTelemetry) printing(OpenTelemetry.class))
-                    .start();
-            AtomicInteger attempts = new AtomicInteger();
-            Guard.of("fetch", policy(Retry.class).with(Retry::jitter, 0)).run(() -> {
-                if (attempts.getAndIncrement() == 0) {
-                    throw new IOException("busy");
-                }
-            });
-            telemetry.close();
-        }
+            InMemorySpanExporter spans = InMemorySpanExporter.create();
+            InMemoryLogRecordExporter events = InMemoryLogRecordExporter.create();
+            Travel travel = new Travel();
+            Workflows.serve(travel);
+            travel.trip("before");
+            OpenTelemetrySdk.builder()
+                    .setTracerProvider(SdkTracerProvider.builder()
+                            .addSpanProcessor(SimpleSpanProcessor.create(spans))
+                            .build())
+                    .setLoggerProvider(SdkLoggerProvider.builder()
+                            .addLogRecordProcessor(SimpleLogRecordProcessor.create(events))
+                            .build())
+                    .buildAndRegisterGlobal();
+            travel.outages.set(1);
+            travel.trip("after");
 
-        private static Object printing(Class<?> type) {
-            return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, values) -> {
-                if (type == LogRecordBuilder.class) {
-                    System.out.println(method.getName());
-                }
-                if (LOG_TYPES.contains(method.getReturnType())) {
-                    return printing(method.getReturnType());
-                }
-                return type == OpenTelemetry.class ? method.invoke(OpenTelemetry.noop(), values) : null;
-            });
+            System.out.println(spans.getFinishedSpanItems().stream()
+                    .map(each -> each.getName())
+                    .toList());
+            for (var each : events.getFinishedLogRecordItems()) {
+                System.out.println(each.getAttributes().get(AttributeKey.stringKey("event.name")) + " "
+                        + each.getAttributes().get(AttributeKey.stringKey("exception.type")));
+            }
         }
     }
 }

@@ -95,7 +95,7 @@ public final class Run {
     private volatile long number;
 
     /** The spans of this call; null unless calls are traced. */
-    private final @Nullable CallTrace trace;
+    private @Nullable CallTrace trace;
 
     /** See {@link #timedFor()}. */
     private final int timedFor;
@@ -608,6 +608,15 @@ public final class Run {
      */
     public void durableAttempts(DurableAttempts step) {
         durableAttempts = step;
+    }
+
+    /**
+     * Gives this call no spans, because a workflow replays it or creates them itself.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void omitSpans() {
+        trace = null;
     }
 
     // ---- the call and its collaborators

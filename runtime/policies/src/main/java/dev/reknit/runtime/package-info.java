@@ -34,8 +34,8 @@
  *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code CapturedContext}.
  *   <li>Events, traces and management: {@code AttemptEvents}, {@code EventDelivery},
  *       {@code BrokenListeners}, {@code ListenerFrame},
- *       {@code EventCounts}, {@code CallNumbers}, {@code CallTrace}, {@code Tracing}, {@code Observer},
- *       {@code Observers}, {@code Managed}, {@code MethodStatus}, {@code Description}.
+ *       {@code EventCounts}, {@code CallNumbers}, {@code CallTrace}, {@code Tracing}, {@code RunTracing},
+ *       {@code Observer}, {@code Observers}, {@code Managed}, {@code MethodStatus}, {@code Description}.
  *   <li>Services and modules: {@code Parts}, {@code InstanceSource}, {@code FaultInjection}, {@code RateLimitStore},
  *       {@code RateLimitStores}, {@code WorkflowPolicies}, {@code OpenPackages}, {@code PackageOpener},
  *       {@code PoliciesOpener}, {@code GeneratedClasses}.

@@ -12,6 +12,7 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
+import dev.reknit.workflow.internal.execution.RunTrace;
 import dev.reknit.workflow.internal.execution.StepCall;
 import dev.reknit.workflow.internal.values.Failures;
 import java.util.List;
@@ -90,24 +91,37 @@ public final class WorkflowLayers implements WorkflowPolicies {
             // takeEntry is true once, for the engine's own call of the workflow method.
             if (execution != null && !isDeferred && (execution.takeEntry() || operation.isStep())) {
                 if (operation.isStep()) {
-                    StepCall step = new StepCall(
-                            execution,
-                            operation,
-                            run.self(),
-                            run.arguments(),
-                            run.classification().isDeclaredIdempotent());
-                    if (step.begin()) { // The history has no outcome, so the step executes.
-                        run.durableAttempts(step);
-                    } else {
-                        run.answer(step.deliver());
-                    }
+                    beginStep(execution, operation);
                 } else {
                     runsBody = true;
+                    run.omitSpans();
                 }
             } else if (operation.isWorkflow()) {
+                if (isDeferred || RunTrace.isOn(operation, run.environment())) {
+                    run.omitSpans();
+                }
                 run.answer(Engines.call(operation, run.self(), run.arguments()));
             }
             return null;
+        }
+
+        private void beginStep(Execution execution, Operation operation) throws Throwable {
+            // The spans of an ordinary call suit only a step that executes, and has none in the trace of its run.
+            boolean needsSpans = false;
+            try {
+                boolean isIdempotent = run.classification().isDeclaredIdempotent();
+                StepCall step = new StepCall(execution, operation, run.self(), run.arguments(), isIdempotent);
+                if (step.begin()) { // The history has no outcome, so the step executes.
+                    run.durableAttempts(step);
+                    needsSpans = !step.isTraced();
+                } else {
+                    run.answer(step.deliver());
+                }
+            } finally {
+                if (!needsSpans) {
+                    run.omitSpans();
+                }
+            }
         }
 
         @Override

@@ -1,11 +1,14 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.read.ObjectLoader;
+import dev.reknit.runtime.encoding.stored.ByteInput;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.encoding.types.Renames;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -58,6 +61,22 @@ public final class CallDecoding {
         }
         return loader.arguments(
                 bytes, from, to, call.shape, today.shapes().get(0).fields(), existing);
+    }
+
+    /** Returns the {@linkplain CallEncoding#note note} of a call, or an empty string. Decodes no argument. */
+    public String note(byte[] bytes, int from, CallShape stored) {
+        ByteInput in = new ByteInput(bytes, from, bytes.length);
+        loader.stored().scan().fields(stored.descriptor(), in, /* numbers= */ null);
+        while (!in.atEnd()) {
+            long number = in.number();
+            int type = in.count();
+            int length = in.count();
+            int start = in.skip(length);
+            if (number == CallEncoding.NOTE && type == DescriptorTable.MORE) {
+                return new String(bytes, start, length, StandardCharsets.UTF_8);
+            }
+        }
+        return "";
     }
 
     /** Returns the stored fields that no field reads, and that {@linkplain Renames may have been renamed}. */

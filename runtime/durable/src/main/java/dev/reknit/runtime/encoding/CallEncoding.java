@@ -2,11 +2,15 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.stored.ByteOutput;
+import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.types.CallNumbers;
 import dev.reknit.runtime.encoding.types.ObjectQueue;
 import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.UndoLog;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -19,6 +23,9 @@ import java.util.function.UnaryOperator;
  */
 public final class CallEncoding {
     private static final int MAX_REUSED_BUFFER_BYTES = 1 << 16;
+
+    /** The object number of a {@linkplain #note note}. No call has so many objects. */
+    static final int NOTE = Integer.MAX_VALUE;
 
     private final ClassTable classes;
     private final CallNumbers numbers = new CallNumbers();
@@ -117,6 +124,19 @@ public final class CallEncoding {
             serializer.write(written, to);
             to.putLengthAt(lengthAt);
         }
+    }
+
+    /**
+     * Returns bytes that add a text to an encoded call if they follow it. They are further contents of an object that
+     * nothing refers to, so the decoders of all releases skip them. {@link CallDecoding#note} reads the text.
+     */
+    public static byte[] note(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        ByteOutput entry = new ByteOutput();
+        int lengthAt = entry.putHead(NOTE, DescriptorTable.MORE);
+        entry.putBytes(bytes, 0, bytes.length);
+        entry.putLengthAt(lengthAt);
+        return Arrays.copyOf(entry.bytes(), entry.length());
     }
 
     /** Returns the mutable objects that are reachable from the arguments. Valid until the next call begins. */

@@ -140,12 +140,6 @@ public enum RuntimeCode implements Condition {
             "runtime", WARN, "context carrier failed, its context is not propagated", "carrier failure", ""),
     MONITORING_START_FAILED("runtime", ERROR, "JMX and metric exporters not started", "failure", ""),
     OBSERVER_FAILED("runtime", WARN, "observer failed to start", "observer failure", ""),
-    OPENTELEMETRY_TOO_OLD(
-            "runtime",
-            WARN,
-            "OpenTelemetry API too old, export is incomplete",
-            "lowestVersion",
-            "upgrade OpenTelemetry; with Spring Boot, set the build property opentelemetry.version"),
     BACKGROUND_TASK_FAILED("runtime", ERROR, "background task failed, retrying", "failure", ""),
     MBEAN_REGISTRATION_FAILED("runtime", WARN, "MBean not registered", "name failure", ""),
     MBEAN_REMOVAL_FAILED("runtime", WARN, "MBean not unregistered", "name failure", ""),

@@ -58,6 +58,7 @@ public final class Providers<S> implements Iterator<Provider<S>> {
             case "Observer" -> List.of("dev.reknit.opentelemetry.TelemetryObserver");
             case "PolicyFactory" -> List.of("dev.reknit.runtime.backup.BackedUpFactory");
             case "RunStoreLocator", "RunStoreProvider" -> List.of("dev.reknit.jdbc.JdbcRunStoreProvider");
+            case "RunTracing" -> List.of("dev.reknit.opentelemetry.TelemetryRuns");
             case "SharedStoreLocator" -> List.of("dev.reknit.jdbc.shared.JdbcSharedStoreLocator");
             case "SiteProvider" -> List.of("dev.reknit.s3.S3SiteProvider", "dev.reknit.sftp.SftpSiteProvider");
             case "StoreDecorator" -> List.of("dev.reknit.runtime.shipping.ShippingDecorator");

@@ -13,12 +13,14 @@ import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
+import dev.reknit.workflow.internal.execution.RunTrace;
 import dev.reknit.workflow.internal.execution.WorkflowVersion;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.values.Fingerprint;
 import dev.reknit.workflow.internal.values.Misuses;
+import dev.reknit.workflow.internal.values.TraceContexts;
 import dev.reknit.workflow.internal.values.Values;
 import java.time.Duration;
 import java.util.Set;
@@ -97,7 +99,7 @@ public final class Served extends WorkflowVersion {
         // Fails before anything is stored if the arguments cannot be read back.
         Object[] decodedArguments = decodeArguments(payload);
         long now = engine.store.now();
-        StoredRecord start = startRecord(now, payload);
+        StoredRecord start = startRecord(now, TraceContexts.add(payload, RunTrace.start(this, key)));
         // A run that this thread executes is inserted as already claimed.
         StoredRun fresh = newRun(
                 id, key, executesHere ? RunState.RUNNING : RunState.WAITING, now, /* claims= */ executesHere ? 1 : 0);
@@ -193,7 +195,7 @@ public final class Served extends WorkflowVersion {
 
     /** Sends a message to the run with a key. */
     public Delivery send(String key, String topic, Object payload, String id) {
-        byte[] bytes = encodeMessage(payload);
+        byte[] bytes = TraceContexts.add(encodeMessage(payload), RunTrace.send(this, key, topic));
         long now = engine.store.now();
         String name = operation.name();
         Delivery delivery = engine.store
@@ -215,7 +217,11 @@ public final class Served extends WorkflowVersion {
         RunStore.Address to = new RunStore.Address(operation.name(), operation.key(arguments));
         byte[] start = startPayload(arguments);
         operation.values.decode(start, 0); // Fails before anything is stored if the arguments cannot be read back.
-        byte[] bytes = new QueuedStart(operation.workflow().version(), start, encodeMessage(payload)).encode();
+        byte[] value = encodeMessage(payload);
+        String sender = RunTrace.send(this, to.key(), topic);
+        int version = operation.workflow().version();
+        byte[] bytes =
+                new QueuedStart(version, TraceContexts.add(start, sender), TraceContexts.add(value, sender)).encode();
         String queue = to.name() + Message.QUEUED;
         UUID hash = WaitRecords.hash(queue, to.key(), topic, id);
         Message message = new Message(hash, queue, to.key(), topic, engine.store.now(), Message.UNSPENT, bytes);

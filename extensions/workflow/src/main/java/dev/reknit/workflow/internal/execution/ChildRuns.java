@@ -19,6 +19,7 @@ import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.values.Failures;
 import dev.reknit.workflow.internal.values.Fingerprint;
+import dev.reknit.workflow.internal.values.TraceContexts;
 import dev.reknit.workflow.internal.values.Values;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -131,7 +132,8 @@ public final class ChildRuns {
         String key = served.operation.hasKey() ? call.key(execution) : id.toString();
         // This process owns the child within the commit, so that it can append the link.
         StoredRun child = served.newRun(id, key, RunState.RUNNING, now, /* claims= */ 0);
-        StoredRecord start = WorkflowVersion.startRecord(now, call.encode(execution));
+        byte[] payload = TraceContexts.add(call.encode(execution), execution.trace.startChild(child.name(), key));
+        StoredRecord start = WorkflowVersion.startRecord(now, payload);
         StoredRecord link = new ParentLink(execution.run.name(), execution.run.key(), /* attempt= */ 1).toRecord(now);
         byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});
         StoredRecord record = execution.record(position, Kind.RESULT, name, arguments.followedBy(identity));

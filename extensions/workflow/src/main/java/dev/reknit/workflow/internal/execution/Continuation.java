@@ -14,6 +14,7 @@ import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.Replies;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RecordedValues;
+import dev.reknit.workflow.internal.values.TraceContexts;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -116,7 +117,7 @@ public final class Continuation {
         if (position > MAX_POSITION) {
             throw execution.blockAsMisfit("it has made over " + MAX_POSITION + " calls; start a new run instead", null);
         }
-        byte[] arguments = call.encode(execution);
+        byte[] arguments = TraceContexts.add(call.encode(execution), execution.trace.continueInNewTrace());
         ByteBuffer payload = ByteBuffer.allocate(HEADER_BYTES + arguments.length)
                 .putLong(run.epoch())
                 .putLong(earlierRecords() + execution.records().size() + 1) // The commit counts as a record too.

@@ -92,6 +92,7 @@ public final class Execution {
     final ChildExceptions childExceptions = new ChildExceptions(this);
     public final Continuation continuation = new Continuation(this);
     private final RunEnding ending;
+    final RunTrace trace = new RunTrace(this);
     final StepOrder order = new StepOrder(this);
     private final UnrepeatableCalls unrepeatable = new UnrepeatableCalls(this);
 
@@ -191,6 +192,7 @@ public final class Execution {
         try (observed) {
             waits.openMailbox();
             loadHistory(start);
+            trace.enter();
             ResumptionLimits.check(this);
             Optional.ofNullable(history.last()).ifPresent(patches::inferFromLastRecord);
             recordRetryOfBlockingStep();
@@ -204,6 +206,7 @@ public final class Execution {
             return ending.release(block("it cannot be executed", broken));
         } finally {
             waits.closeMailbox();
+            trace.leave();
             leaveLog.run();
             CURRENT.remove();
         }

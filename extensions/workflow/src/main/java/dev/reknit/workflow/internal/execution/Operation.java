@@ -11,6 +11,7 @@ import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.RunTracing;
 import dev.reknit.runtime.config.Durations;
 import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
 import dev.reknit.workflow.internal.values.Values;
@@ -48,6 +49,9 @@ public final class Operation {
     /** The simple name of the class, a dot and the name of the method. */
     final String label;
 
+    /** The library that traces the runs of this workflow; null if there is none. */
+    final @Nullable RunTracing tracing;
+
     private final @Nullable Workflow workflow;
     private final @Nullable Step step;
 
@@ -82,6 +86,7 @@ public final class Operation {
         }
         handle = handle(method);
         values = new Values(method);
+        tracing = workflow == null ? null : RunTrace.find(values.loader);
     }
 
     public static Operation of(Method method) {

@@ -193,7 +193,7 @@ public final class RunEnding {
         engine.tests()
                 .remember(run, state, keep, reason, last, execution.history().records());
         Runnable release = () -> engine.store().release(run, state, execution.now() + keep, reason, last);
-        execution.noteDurable(execution.accessStore(() -> {
+        execution.accessStore(() -> {
             if (parent == null) {
                 release.run();
             } else {
@@ -201,7 +201,9 @@ public final class RunEnding {
                 engine.messageSent(parent.workflow(), parent.key());
             }
             return last;
-        }));
+        });
+        execution.trace.stopped(state, last.error());
+        execution.noteDurable(last);
         execution.waits.reportUnread(execution.history().records());
     }
 
@@ -253,6 +255,10 @@ public final class RunEnding {
         boolean wasOwner = engine.release(run, hasNewReason || isLastBlockOutdated() ? withBlockRecord(stop) : stop);
         // Only the owner reports the run as blocked. A former owner may merely have read its successor's records.
         if (wasOwner && (hasNewReason || execution.isRetried())) {
+            Throwable cause = stop.getCause();
+            // OpenTelemetry's conventions reserve _OTHER for an error without a type.
+            execution.trace.stopped(
+                    stop.state, cause == null ? "_OTHER" : cause.getClass().getName());
             engine.publish(BlockNotice.of(execution, stop.reason), stop.getCause());
         }
     }

@@ -4,7 +4,9 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.TimeoutException;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.RunTracing;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.context.ContextCarrier.Restored;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.internal.Hooks;
@@ -120,6 +122,9 @@ public final class StepCall implements DurableAttempts {
 
     /** What the latest attempt has thrown; null if it has returned, or is still running. */
     private volatile @Nullable Throwable attemptFailure;
+
+    /** The span of the current attempt, including its policies; null between attempts, and without a tracer. */
+    private volatile RunTracing.@Nullable Span span;
 
     public StepCall(
             Execution execution,
@@ -312,6 +317,20 @@ public final class StepCall implements DurableAttempts {
         }
         execution.setStep(new RunStore.SlowStep(
                 execution.run.id(), execution.run.epoch(), operation.stepName(), execution.now()));
+        span = execution.trace.attempt(operation.stepName(), isUndoCall(), failedAttempts + 1);
+    }
+
+    /** Returns whether the attempts of this call are spans of its run's trace. */
+    public boolean isTraced() {
+        return span != null;
+    }
+
+    private void endSpan(@Nullable Throwable failure) {
+        RunTracing.Span ended = span;
+        if (ended != null) {
+            span = null;
+            ended.end(failure == null ? "" : failure.getClass().getName());
+        }
     }
 
     private Halt cancel(StoredRecord record) {
@@ -335,7 +354,9 @@ public final class StepCall implements DurableAttempts {
         StepCall before = CURRENT.get();
         CURRENT.set(this);
         attemptFailure = null;
-        try {
+        RunTracing.Span current = span;
+        Restored entered = current == null ? null : current.enter();
+        try (entered) {
             return operation.atomic ? atomically(plain) : callThroughHooks(plain);
         } catch (Exception failure) {
             attemptFailure = failure;
@@ -467,6 +488,7 @@ public final class StepCall implements DurableAttempts {
         lock.lock();
         try {
             if (outcome == null) {
+                endSpan(failure);
                 execution.haltUnlessRecordable(failure);
                 long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
                 recordLock.lock();
@@ -510,6 +532,7 @@ public final class StepCall implements DurableAttempts {
         CURRENT.set(outer);
         execution.leaveStep();
         execution.setStep(null);
+        endSpan(failure);
         lock.lock();
         recordLock.lock();
         try {

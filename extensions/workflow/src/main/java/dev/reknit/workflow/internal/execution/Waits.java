@@ -282,6 +282,9 @@ public final class Waits {
             } else {
                 execution.append(record);
             }
+            if (payload != null && !request.topic.equals(Message.INTERNAL)) {
+                execution.trace.received(request.topic, record);
+            }
         }
         if (record.kind() == Kind.MESSAGE) {
             received.add(Objects.requireNonNull(messageId(record.payload())));

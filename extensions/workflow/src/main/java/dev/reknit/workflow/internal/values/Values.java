@@ -46,8 +46,7 @@ public final class Values {
     private static final int MAX_BYTES = 1 << 20;
 
     /** A value is encoded like a journaled call that has it as its only argument. */
-    private static final CallShape VALUE =
-            CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
+    static final CallShape VALUE = CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
 
     private static final CallEncoding.Known NONE_EXISTS = (object, number) -> false;
 

@@ -1,0 +1,41 @@
+package dev.reknit.workflow.internal.values;
+
+import dev.reknit.runtime.encoding.CallDecoding;
+import dev.reknit.runtime.encoding.CallEncoding;
+import dev.reknit.runtime.encoding.StateTypes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Stores a trace context with the encoded arguments of a run, or with the value of a message. The context is a
+ * {@linkplain CallEncoding#note note} of that value. So it is encrypted, copied and deleted with the value, and a
+ * process that does not trace, or runs an earlier release, reads the value as usual.
+ */
+public final class TraceContexts {
+    private TraceContexts() {}
+
+    /** Returns an encoded value, which is not null, with a context. An empty context leaves the bytes as they are. */
+    public static byte[] add(byte[] value, String context) {
+        if (context.isEmpty()) {
+            return value;
+        }
+        byte[] note = CallEncoding.note(context);
+        return ByteBuffer.allocate(value.length + note.length)
+                .put(value)
+                .put(note)
+                .array();
+    }
+
+    /** Returns the context of the value that begins at an offset of a payload; empty if it has none. */
+    public static String in(byte[] payload, int from) {
+        try {
+            int valueOffset = from + Integer.BYTES + ByteBuffer.wrap(payload).getInt(from);
+            CallDecoding decoding = new CallDecoding(StateTypes.of(null, List.of()));
+            decoding.classes(Arrays.copyOfRange(payload, from + Integer.BYTES, valueOffset));
+            return decoding.note(payload, valueOffset, Values.VALUE);
+        } catch (RuntimeException nullOrUnreadable) {
+            return ""; // The code that needs the value reports a failure.
+        }
+    }
+}
