@@ -329,9 +329,17 @@ public final class Classification {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
         }
         // A cause such as a refused connection proves nothing if another reports a lost connection or unknown outcome.
-        boolean notExecuted = meansNotExecuted(verdict)
-                || (hasUnsentCause && Causes.of(failure).stream().noneMatch(Causes::followsRequest));
+        boolean notExecuted = meansNotExecuted(verdict) || (hasUnsentCause && !hasSentCause(failure));
         return notExecuted ? verdict.with(Repeat.ALWAYS) : verdict;
+    }
+
+    private static boolean hasSentCause(Throwable failure) {
+        for (Throwable each : Causes.of(failure)) {
+            if (Causes.followsRequest(each)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether an exception is a breaker's rejection of a retry, and no earlier attempt was executed. */

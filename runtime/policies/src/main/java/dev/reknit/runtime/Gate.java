@@ -398,6 +398,9 @@ public final class Gate {
             run.fail(failure);
             return CallDriver.ended(run);
         }
+        if (callWay != null && callWay.endsIfRejected(tickets, failure)) {
+            throw failure;
+        }
         Bypass bypassing = failure instanceof Detour ? bypassOf(self) : null;
         if (bypassing != null) {
             return bypassing.runBody(self, arguments);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.FaultToleranceException;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.InvocationMeters;
 import dev.reknit.runtime.metrics.MeterSet;
@@ -322,6 +323,25 @@ public final class Way {
     }
 
     // ---- calls and accessors
+
+    /**
+     * Ends a call that its outermost policy has rejected, and returns whether it was such a call. No layer would see
+     * that rejection, so the call needs no run, unless enclosing calls must learn that its body has not begun.
+     */
+    boolean endsIfRejected(long @Nullable [] tickets, Throwable failure) {
+        boolean ends = tickets != null
+                && tickets[0] == Admission.NOT_ENTERED
+                && failure instanceof FaultToleranceException
+                && !plan.isEmpty()
+                && plan.slot(0) == 0
+                && firstAttempts == null
+                && AttemptMark.current().isRoot()
+                && environment.tracing() == null;
+        if (ends) {
+            ended(/* returned= */ false, /* fallback= */ false);
+        }
+        return ends;
+    }
 
     /** Counts a finished call. */
     void ended(boolean returned, boolean fallback) {

@@ -151,7 +151,7 @@ public sealed class AttemptMark {
         return this;
     }
 
-    boolean isRoot() {
+    public boolean isRoot() {
         return parent == null;
     }
 

@@ -21,6 +21,9 @@ public final class CallScope {
     private final String name;
     private final PlanContext context;
 
+    /** The result of {@link #toString}, which each rejection needs; null until the first. */
+    private @Nullable String description;
+
     private enum NoKey {
         NULL
     }
@@ -112,8 +115,12 @@ public final class CallScope {
 
     @Override
     public String toString() {
-        return policy + (name.isEmpty() ? "" : "(\"" + name + "\")") + " on "
-                + context.method().site();
+        String known = description;
+        if (known == null) {
+            known = policy + (name.isEmpty() ? "" : "(\"" + name + "\")") + " on " + context.method().site();
+            description = known;
+        }
+        return known;
     }
 
     private record Announced(Site site, BreakerScope scope, Object settings) {}

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.time;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -40,13 +38,25 @@ public final class Nanos {
             long length = each.getKey().getDuration().toNanos();
             boolean mayBeBroken = each.getKey().compareTo(ChronoUnit.SECONDS) <= 0;
             if (nanos >= length && (mayBeBroken || nanos % length == 0)) {
-                return BigDecimal.valueOf(nanos)
-                                .divide(BigDecimal.valueOf(length), 3, RoundingMode.HALF_UP)
-                                .stripTrailingZeros()
-                                .toPlainString()
-                        + each.getValue();
+                // A remainder is less than a second, so the product cannot overflow.
+                long thousandths = nanos / length * 1000 + (nanos % length * 1000 + length / 2) / length;
+                return decimal(thousandths) + each.getValue();
             }
         }
         return nanos == 0 ? "0ms" : nanos + "ns";
+    }
+
+    /** Formats a number of thousandths without trailing zeros. Each rejection of a rate limit needs two. */
+    private static String decimal(long thousandths) {
+        long fraction = thousandths % 1000;
+        if (fraction == 0) {
+            return Long.toString(thousandths / 1000);
+        }
+        String digits = Long.toString(1000 + fraction);
+        int end = digits.length();
+        while (digits.charAt(end - 1) == '0') {
+            end--;
+        }
+        return thousandths / 1000 + "." + digits.substring(1, end);
     }
 }
