@@ -112,6 +112,7 @@
                         <include>dev.reknit.runtime.SetupErrorsTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>
                         <include>dev.reknit.runtime.TranslatingFutureTest</include>
+                        <include>dev.reknit.runtime.WovenPoliciesTest</include>
                         <include>dev.reknit.runtime.backup.BackedUpTest</include>
                         <include>dev.reknit.runtime.bulkhead.AbandonedInnerCallsTest</include>
                         <include>dev.reknit.runtime.bulkhead.UnfinishedWorkTest</include>

@@ -2,13 +2,19 @@ package dev.reknit.benchmarks.startup;
 
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Retry;
+import dev.reknit.preset.Resilient;
 import java.io.IOException;
 
-/** The guarded method of {@link FirstUse}. */
+/** The guarded methods of {@link FirstUse}. */
 final class AnnotatedCall {
     @Retry(jitter = 0)
     @CircuitBreaker
     String call() throws IOException {
+        return FirstUse.work();
+    }
+
+    @Resilient
+    String resilient() throws IOException {
         return FirstUse.work();
     }
 }

@@ -22,6 +22,8 @@ public final class ColdStartBenchmark {
 
     private static final String SUCCEEDS = "first call, succeeds";
     private static final String UNCONFIGURED = "first call without settings, succeeds";
+    private static final String GUARD = "first call of a `Guard` without settings, succeeds";
+    private static final String PRESET = "first call of `@Resilient` without settings, succeeds";
     private static final String FAILS = "first call, fails once";
     private static final String CACHED = "first call, fails once, AOT cache";
     private static final String STORE = "opening a store, and one durable change";
@@ -84,6 +86,8 @@ public final class ColdStartBenchmark {
                 Case.of(SUCCEEDS, "Resilience4j", RESILIENCE4J, "Resilience4j", "0"),
                 Case.of(SUCCEEDS, "Failsafe", "/failsafe-", "Failsafe", "0"),
                 Case.of(UNCONFIGURED, "Reknit", REKNIT, "Reknit", "0"),
+                Case.of(GUARD, "Reknit", REKNIT, "Reknit guard", "0"),
+                Case.of(PRESET, "Reknit", REKNIT, "Reknit preset", "0"),
                 Case.of(FAILS, "Reknit", REKNIT, "Reknit", "1"),
                 Case.of(FAILS, "Resilience4j", RESILIENCE4J, "Resilience4j", "1"),
                 Case.of(FAILS, "Failsafe", "/failsafe-", "Failsafe", "1"),

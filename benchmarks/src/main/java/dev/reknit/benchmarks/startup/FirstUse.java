@@ -2,17 +2,24 @@ package dev.reknit.benchmarks.startup;
 
 import dev.failsafe.Failsafe;
 import dev.failsafe.RetryPolicy;
+import dev.reknit.CircuitBreaker;
+import dev.reknit.Retry;
+import dev.reknit.runtime.Guard;
 import io.github.resilience4j.retry.RetryConfig;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process that initializes its logging, uses one library for the first time, and prints the nanoseconds of that use.
+ * A process that initializes its logging, uses one library for the first time, and prints the nanoseconds of that use:
+ * for a call the CPU time of its thread, which other processes barely affect, and for a store the elapsed time.
  */
 public final class FirstUse {
     private static int failures;
@@ -26,9 +33,13 @@ public final class FirstUse {
     public static void main(String[] arguments) throws Exception {
         failures = Integer.parseInt(arguments[1]);
         LoggerFactory.getLogger(FirstUse.class).info("started");
-        long begin = System.nanoTime();
+        boolean isStore = List.of("Reknit store", "SQLite", "H2").contains(arguments[0]);
+        ThreadMXBean threads = isStore ? null : ManagementFactory.getThreadMXBean();
+        long begin = threads == null ? System.nanoTime() : threads.getCurrentThreadCpuTime();
         switch (arguments[0]) {
             case "Reknit" -> new AnnotatedCall().call();
+            case "Reknit preset" -> new AnnotatedCall().resilient();
+            case "Reknit guard" -> WithGuard.call();
             case "Resilience4j" -> WithResilience4j.call();
             case "Failsafe" -> WithFailsafe.call();
             case "Reknit store" -> new DurableCounters().add("visits");
@@ -36,7 +47,7 @@ public final class FirstUse {
             case "H2" -> WithJdbc.add("jdbc:h2:./h2", "CHECKPOINT SYNC");
             default -> throw new IllegalArgumentException("unknown contender: " + arguments[0]);
         }
-        System.out.println(System.nanoTime() - begin);
+        System.out.println((threads == null ? System.nanoTime() : threads.getCurrentThreadCpuTime()) - begin);
     }
 
     static String work() throws IOException {
@@ -44,6 +55,14 @@ public final class FirstUse {
             throw new IOException("unavailable");
         }
         return "done";
+    }
+
+    static final class WithGuard {
+        static String call() throws IOException {
+            Guard guard = Guard.of(
+                    "work", Guard.policy(Retry.class).with(Retry::jitter, 0), Guard.policy(CircuitBreaker.class));
+            return guard.call(FirstUse::work);
+        }
     }
 
     static final class WithResilience4j {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>the interfaces of all these classes, nearest first, where the implemented method comes before the interface.
  * </ol>
  *
- * <p>In each place, an annotation may be {@linkplain MetaAnnotations carried} by another annotation. Thread-safe.
+ * <p>In each place, an annotation may be {@linkplain MetaAnnotations carried} by another annotation.
+ *
+ * <p>If the weaver has {@linkplain WovenPolicies passed the values}, they stand for Reknit's annotations on the method
+ * and its class. Supertypes are still searched, since they may have gained a modifier after the weaving. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -70,7 +74,7 @@ public final class Declared {
     private final @Nullable Method body;
 
     /** The weaver's record of the policies; null unless the method has woven call policies. */
-    private final @Nullable Guards guards;
+    private final @Nullable WovenPolicies guards;
 
     // The next three fields are computed on first use; a race only repeats the computation.
 
@@ -83,7 +87,7 @@ public final class Declared {
     /** The result of {@link #findMentioned}. */
     private volatile @Nullable Set<String> mentioned;
 
-    private Declared(Method method, Class<?> owner, @Nullable Method body, @Nullable Guards guards) {
+    private Declared(Method method, Class<?> owner, @Nullable Method body, @Nullable WovenPolicies guards) {
         this.method = method;
         this.owner = owner;
         this.body = body;
@@ -99,8 +103,22 @@ public final class Declared {
     public static Declared of(Method method, Class<?> owner) {
         // The record is on the method that holds the body, which may be this method itself.
         Method body = method.isAnnotationPresent(Guards.class) ? method : wovenBody(method);
-        Guards guards = body == null ? null : body.getAnnotation(Guards.class);
-        return new Declared(method, owner, body, guards);
+        return new Declared(method, owner, body, body == null ? null : WovenPolicies.on(body));
+    }
+
+    /** Like {@link #of(Method, Class)}, but prefers the values that the weaver has passed; null for none. */
+    static Declared of(Method method, Class<?> owner, @Nullable WovenPolicies passed) {
+        Method body = passed == null ? null : wovenBody(method);
+        return body == null ? of(method, owner) : new Declared(method, owner, body, passed);
+    }
+
+    private @Nullable Map<String, Annotation> passedValues() {
+        return guards == null ? null : guards.values();
+    }
+
+    /** Returns false only if the method has no annotations but Reknit's. */
+    boolean mayHaveForeign() {
+        return guards == null || guards.hasForeign();
     }
 
     private static @Nullable Method wovenBody(Method method) {
@@ -159,7 +177,7 @@ public final class Declared {
 
     /** Returns the names of the call policies that the weaver has recorded; empty if there is no record. */
     List<String> woven() {
-        return guards == null ? List.of() : List.of(guards.value());
+        return guards == null ? List.of() : guards.names();
     }
 
     /**
@@ -167,13 +185,20 @@ public final class Declared {
      * method's locks. The weaver records the alternates that use no mutable state.
      */
     boolean needsLocks(Method alternate) {
-        return guards == null || !List.of(guards.lockFree()).contains(alternate.getName());
+        return guards == null || !guards.lockFree().contains(alternate.getName());
     }
 
     // ---- the annotations that apply
 
     /** Returns the annotation of a type that applies to the method; null if there is none. */
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
+        Map<String, Annotation> passed = passedValues();
+        if (passed != null && isOurs(type)) {
+            Annotation found = passed.get(type.getSimpleName());
+            if (found != null || !mentions(type.getSimpleName())) {
+                return type.isInstance(found) ? type.cast(found) : null;
+            }
+        }
         if (isModifier(type)) {
             // A modifier is inherited from the class even by private and static methods.
             A found = body != null && body.isAnnotationPresent(type) ? body.getAnnotation(type) : search(type);
@@ -204,12 +229,13 @@ public final class Declared {
     /** Returns whether an annotation applies to this method alone, rather than to a whole class or interface. */
     public boolean isOfMethod(Class<? extends Annotation> type) {
         if (isModifier(type)) {
-            return findPlace(type) instanceof Method;
+            return (guards != null && guards.onMethod().contains(type.getSimpleName()))
+                    || findPlace(type) instanceof Method;
         }
         // The weaver records the policies that come from a type. Without a record, only the method is examined.
         return guards == null
                 ? MetaAnnotations.by(method, type) != null
-                : !Arrays.asList(guards.ofClass()).contains(type.getSimpleName());
+                : !guards.ofClass().contains(type.getSimpleName());
     }
 
     /**
@@ -233,6 +259,11 @@ public final class Declared {
             places.addAll(interfacePlaces());
         }
         Set<String> names = new HashSet<>();
+        Map<String, Annotation> passed = passedValues();
+        if (passed != null) {
+            names.addAll(passed.keySet());
+            places.removeAll(Arrays.asList(method, owner, body));
+        }
         for (AnnotatedElement each : places) {
             names.addAll(MetaAnnotations.mentionedBy(each));
         }
@@ -263,9 +294,11 @@ public final class Declared {
         Set<String> names = new HashSet<>();
         if (guards != null && woven().contains(type.getSimpleName())) {
             String prefix = type.getSimpleName() + ".";
-            Arrays.stream(guards.explicit())
-                    .filter(each -> each.startsWith(prefix))
-                    .forEach(each -> names.add(each.substring(prefix.length())));
+            for (String each : guards.explicit()) {
+                if (each.startsWith(prefix)) {
+                    names.add(each.substring(prefix.length()));
+                }
+            }
         } else {
             names.addAll(explicit(body, type));
             names.addAll(explicit(findPlace(type), type));

@@ -4,7 +4,7 @@ import dev.reknit.Classifier;
 import dev.reknit.Classify;
 import dev.reknit.Configured;
 import dev.reknit.Idempotent;
-import dev.reknit.runtime.config.Configuration;
+import dev.reknit.runtime.config.GuardNames;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
@@ -113,7 +113,7 @@ public final class Guard {
      *     says which
      */
     public static Guard of(String name, PolicySettings<?>... policies) {
-        return of(caller(), name, policies);
+        return of(stack().getCallerClass(), name, policies);
     }
 
     /** Creates a guard that belongs to the given class; see {@link #of(String, PolicySettings...)}. */
@@ -129,7 +129,8 @@ public final class Guard {
 
     /** Creates a guard like {@link #of}, with its policies in the given order, outermost first. */
     public static Guard inOrder(String name, PolicySettings<?>... outermostFirst) {
-        return create(new Site(caller(), name), List.of(outermostFirst), /* ordered= */ true, /* validates= */ true);
+        Site site = new Site(stack().getCallerClass(), name);
+        return create(site, List.of(outermostFirst), /* ordered= */ true, /* validates= */ true);
     }
 
     /**
@@ -151,12 +152,8 @@ public final class Guard {
         return GuardedClient.of(type, client);
     }
 
-    private static Class<?> caller() {
-        return StackWalker.getInstance(Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
-                        .filter(each -> each != Guard.class)
-                        .findFirst()
-                        .orElse(Guard.class));
+    private static StackWalker stack() {
+        return StackWalker.getInstance(Option.RETAIN_CLASS_REFERENCE);
     }
 
     private static Guard create(Site site, List<PolicySettings<?>> policies, boolean ordered, boolean validates) {
@@ -169,7 +166,7 @@ public final class Guard {
                 PlanBuilder.link(blocking, null, Environment.current(), null);
                 PlanBuilder.link(asynchronous, null, Environment.current(), null);
             }
-            Configuration.addGuard(site.owner(), site.member(), blocking.names());
+            GuardNames.add(site.owner(), site.member(), blocking.names());
             return new Guard(site, blocking, asynchronous);
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException("Guard " + site + ": " + wrong.getMessage(), wrong);
@@ -177,13 +174,13 @@ public final class Guard {
     }
 
     private static void checkPolicyTypes(List<PolicySettings<?>> policies) {
-        List<Class<? extends Annotation>> known = PolicyFactories.annotations();
         Set<Class<?>> seen = new HashSet<>();
         for (PolicySettings<?> each : policies) {
-            if (!known.contains(each.type())
+            if (!PolicyFactories.isPolicy(each.type())
                     && !each.isResilient()
                     && each.type() != Configured.class
                     && !Policies.QUALIFIERS.contains(each.type())) {
+                List<Class<? extends Annotation>> known = PolicyFactories.annotations();
                 throw new IllegalArgumentException(
                         "@" + each.type().getSimpleName() + " is not a call policy; allowed: "
                                 + known.stream().map(Class::getSimpleName).collect(Collectors.joining(", ")));

@@ -33,7 +33,8 @@ interface GuardTarget {
             implements GuardTarget {
         @Override
         public Guarded find() {
-            GuardedMethod found = GuardedMethod.find(lookup, name, descriptor);
+            GuardedMethod found =
+                    GuardedMethod.find(lookup, name, descriptor, WovenPolicies.passedBy(lookup, name, descriptor));
             return isWrapper ? found.inWrapper() : found;
         }
 

@@ -83,6 +83,7 @@ public final class GuardedMethod implements Guarded {
     private GuardedMethod(
             MethodHandles.Lookup lookup,
             Method method,
+            Declared declared,
             @Nullable DeferredResult<?> deferred,
             boolean blocking,
             boolean inWrapper) {
@@ -92,7 +93,7 @@ public final class GuardedMethod implements Guarded {
         this.method = method;
         this.site = new Site(lookup.lookupClass(), describe(method));
         this.keyParameter = findKey(method);
-        this.declared = Declared.of(method, lookup.lookupClass());
+        this.declared = declared;
         this.deferred = deferred;
         this.returnsLater = deferred != null || isStandardFuture(method.getReturnType());
         if (deferred == null && DeferredResults.isSuspend(method) && declared.isWoven()) {
@@ -110,6 +111,11 @@ public final class GuardedMethod implements Guarded {
      * @throws IllegalStateException if there is none
      */
     public static GuardedMethod find(MethodHandles.Lookup lookup, String name, String descriptor) {
+        return find(lookup, name, descriptor, /* passed= */ null);
+    }
+
+    static GuardedMethod find(
+            MethodHandles.Lookup lookup, String name, String descriptor, @Nullable WovenPolicies passed) {
         Class<?> owner = lookup.lookupClass();
         Method found = findExact(owner.getDeclaredMethods(), name, descriptor);
         if (found == null && owner.isInterface()) {
@@ -125,8 +131,14 @@ public final class GuardedMethod implements Guarded {
         if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
-        return new GuardedMethod(
-                lookup, found, DeferredResults.required(found, owner), /* blocking= */ false, /* inWrapper= */ false);
+        DeferredResult<?> deferred = DeferredResults.required(found, owner);
+        Declared declared = Declared.of(found, owner, passed);
+        return new GuardedMethod(lookup, found, declared, deferred, /* blocking= */ false, /* inWrapper= */ false);
+    }
+
+    /** Returns the name of the method that returns the values of a guarded method's annotations. */
+    public static String valuesName(String name, String descriptor) {
+        return BODY_PREFIX + "values$" + Integer.toHexString((name + descriptor).hashCode());
     }
 
     private static @Nullable Method findExact(Method[] methods, String name, String descriptor) {
@@ -226,7 +238,7 @@ public final class GuardedMethod implements Guarded {
      */
     GuardedMethod blocking() {
         return deferred == null && returnsLater()
-                ? new GuardedMethod(lookup, method, /* deferred= */ null, /* blocking= */ true, inWrapper)
+                ? new GuardedMethod(lookup, method, declared, /* deferred= */ null, /* blocking= */ true, inWrapper)
                 : this;
     }
 
@@ -251,7 +263,9 @@ public final class GuardedMethod implements Guarded {
 
     @Override
     public Guarded atOnce() {
-        return deferred == null ? this : new GuardedMethod(lookup, method, /* deferred= */ null, blocking, inWrapper);
+        return deferred == null
+                ? this
+                : new GuardedMethod(lookup, method, declared, /* deferred= */ null, blocking, inWrapper);
     }
 
     @Override
@@ -299,7 +313,7 @@ public final class GuardedMethod implements Guarded {
     /** Returns a variant for a wrapper that {@linkplain Gate#position keeps the positions} of buffers. */
     GuardedMethod inWrapper() {
         return hasRewindableParameter
-                ? new GuardedMethod(lookup, method, deferred, blocking, /* inWrapper= */ true)
+                ? new GuardedMethod(lookup, method, declared, deferred, blocking, /* inWrapper= */ true)
                 : this;
     }
 

@@ -31,7 +31,9 @@ final class HttpOutcomes implements Classifier {
         for (Class<?> each : method.method().getParameterTypes()) {
             showsRequest |= showsMethod(each);
         }
-        for (Annotation each : method.method().getAnnotations()) {
+        boolean hasOnlyOurs =
+                method instanceof GuardedMethod woven && !woven.declared().mayHaveForeign();
+        for (Annotation each : hasOnlyOurs ? new Annotation[0] : method.method().getAnnotations()) {
             if (!showsRequest && !each.annotationType().getName().startsWith("dev.reknit.")) {
                 showsRequest = RequestMethods.ofAnnotations(method.method()) != Idempotency.NO_REQUEST;
                 break;

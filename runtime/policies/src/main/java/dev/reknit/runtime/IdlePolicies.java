@@ -18,6 +18,7 @@ import java.lang.annotation.Annotation;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports policies that can never act, in the cases that the weaver cannot detect: where the configuration is the
@@ -31,8 +32,10 @@ final class IdlePolicies {
      * Checks the policies of a plan.
      *
      * @param inForce their effective annotations, outermost first
+     * @param settings null if there are none
      */
-    static void report(Guarded method, List<Annotation> inForce, Environment environment, Overrides settings) {
+    static void report(
+            Guarded method, List<Annotation> inForce, Environment environment, @Nullable Overrides settings) {
         if (method.isIntercepted()) {
             return; // The exception lists of an intercepted method differ from those that the checks below expect.
         }
@@ -44,24 +47,32 @@ final class IdlePolicies {
             if (ignoresKey(scopedAsWritten(method))) {
                 throw new IllegalArgumentException("@Key on " + method.site() + " " + reason);
             }
-            environment.configuration().withoutEffect(method.site(), settings, new Found("Key", "parameter", reason));
+            publish(method, environment, settings, new Found("Key", "parameter", reason));
         }
-        if (isCheckedByWeaver && !settings.isUsed()) {
+        if (isCheckedByWeaver && (settings == null || !settings.isUsed())) {
             return; // The annotations are in force as written.
         }
         List<Found> found = problems(inForce);
         if (isCheckedByWeaver && !found.isEmpty()) {
             found.removeAll(problems(asWritten(method, inForce)));
         }
-        if (settings.changesLists()) {
+        if (settings != null && settings.changesLists()) {
             // Settings have replaced lists of exceptions, so add the problems that the written lists do not have.
             List<Found> inLists = ConfiguredFailures.among(inForce);
             inLists.removeAll(ConfiguredFailures.among(asWritten(method, inForce)));
             found.addAll(inLists);
         }
         for (Found each : found) {
-            environment.configuration().withoutEffect(method.site(), settings, each);
+            publish(method, environment, settings, each);
         }
+    }
+
+    /** Reports one problem of a method. */
+    static void publish(Guarded method, Environment environment, @Nullable Overrides settings, Found problem) {
+        Overrides applied = settings != null
+                ? settings
+                : Overrides.none(method.method(), method.site().owner());
+        environment.configuration().withoutEffect(method.site(), applied, problem);
     }
 
     /** Returns whether a method has a key that nothing uses. A workflow uses its key to identify its run. */
@@ -117,8 +128,11 @@ final class IdlePolicies {
         // The durations of all policies are compared with the timeout, so they are checked only if there is one.
         for (Annotation each : policies) {
             if (isA("Timeout", each)) {
-                found.addAll(UnreachedDurations.among(
-                        policies.stream().map(Values::new).toList()));
+                List<Values> all = new ArrayList<>();
+                for (Annotation policy : policies) {
+                    all.add(new Values(policy));
+                }
+                found.addAll(UnreachedDurations.among(all));
             }
         }
         for (Annotation each : policies) {

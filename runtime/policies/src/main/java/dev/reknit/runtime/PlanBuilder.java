@@ -109,7 +109,9 @@ final class PlanBuilder {
     static boolean mayNameConfiguration(Guarded method, Class<?> bean) {
         boolean mentioned = method.mentions("Configured");
         for (Class<?> each = bean; !mentioned && each != null; each = each.getSuperclass()) {
-            mentioned = MetaAnnotations.mentionedBy(each).contains("Configured");
+            boolean isCovered =
+                    method instanceof GuardedMethod && each == method.site().owner();
+            mentioned = !isCovered && MetaAnnotations.mentionedBy(each).contains("Configured");
         }
         return mentioned;
     }
@@ -132,7 +134,7 @@ final class PlanBuilder {
             annotations.add(Objects.requireNonNull(effective.get(each)));
         }
         if (needsIdleCheck()) {
-            IdlePolicies.report(method, annotations, environment, settingsOrNone());
+            IdlePolicies.report(method, annotations, environment, settings);
         }
         if (!method.isWoven() && method.mentions(MetaAnnotations.RESILIENT)) {
             reportReplacedAttributes();
@@ -262,8 +264,8 @@ final class PlanBuilder {
     private record Explicit(Guarded method, Annotation written) implements Supplier<Set<String>> {
         @Override
         public Set<String> get() {
-            if (method instanceof GuardedMethod) {
-                return Declared.of(method.method(), method.site().owner()).explicit(written.annotationType());
+            if (method instanceof GuardedMethod guarded) {
+                return guarded.declared().explicit(written.annotationType());
             }
             return method instanceof GuardedLambda lambda
                     ? lambda.explicit(written)
@@ -414,15 +416,12 @@ final class PlanBuilder {
             return;
         }
         for (String each : droppedAttributes(resilient, retry)) {
-            environment
-                    .configuration()
-                    .withoutEffect(
-                            method.site(),
-                            settingsOrNone(),
-                            new UnreachedDurations.Found(
-                                    "Retry",
-                                    each,
-                                    "is set only in @Resilient, whose retry this one replaces; set it here"));
+            IdlePolicies.publish(
+                    method,
+                    environment,
+                    settings,
+                    new UnreachedDurations.Found(
+                            "Retry", each, "is set only in @Resilient, whose retry this one replaces; set it here"));
         }
     }
 
@@ -432,9 +431,5 @@ final class PlanBuilder {
         dropped.retainAll(SyntheticAnnotation.nonDefault(resilient));
         dropped.removeAll(new Explicit(method, retry).get());
         return dropped;
-    }
-
-    private Overrides settingsOrNone() {
-        return settings != null ? settings : Overrides.none(method.method(), context.bean());
     }
 }

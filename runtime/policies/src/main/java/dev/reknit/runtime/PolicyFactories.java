@@ -88,6 +88,13 @@ final class PolicyFactories {
         return annotations;
     }
 
+    /** Returns whether a type is one of the {@link #annotations}. For a built-in policy, loads no other. */
+    static boolean isPolicy(Class<?> type) {
+        String name = type.getSimpleName();
+        return (BUILT_IN.containsKey(name) && annotation(name) == type)
+                || annotations().contains(type);
+    }
+
     private static Class<? extends Annotation> annotation(String simpleName) {
         String name = Declared.OURS + "." + simpleName;
         try {

@@ -6,8 +6,9 @@ import dev.reknit.runtime.internal.Internal;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -76,43 +77,51 @@ public final class PolicySettings<A extends Annotation> {
 
     /** Sets an {@code int} attribute. */
     public PolicySettings<A> with(ToIntFunction<? super A> attribute, int value) {
-        return set(attributeName(attribute::applyAsInt), value);
+        List<String> asked = new ArrayList<>();
+        var unused = attribute.applyAsInt(SyntheticAnnotation.recorder(type, asked));
+        return set(last(asked), value);
     }
 
     /** Sets a {@code long} attribute. */
     public PolicySettings<A> with(ToLongFunction<? super A> attribute, long value) {
-        return set(attributeName(attribute::applyAsLong), value);
+        List<String> asked = new ArrayList<>();
+        var unused = attribute.applyAsLong(SyntheticAnnotation.recorder(type, asked));
+        return set(last(asked), value);
     }
 
     /** Sets a {@code double} attribute. */
     public PolicySettings<A> with(ToDoubleFunction<? super A> attribute, double value) {
-        return set(attributeName(attribute::applyAsDouble), value);
+        List<String> asked = new ArrayList<>();
+        var unused = attribute.applyAsDouble(SyntheticAnnotation.recorder(type, asked));
+        return set(last(asked), value);
     }
 
     /** Sets a {@code boolean} attribute. */
     public PolicySettings<A> with(Predicate<? super A> attribute, boolean value) {
-        return set(attributeName(attribute::test), value);
+        List<String> asked = new ArrayList<>();
+        var unused = attribute.test(SyntheticAnnotation.recorder(type, asked));
+        return set(last(asked), value);
     }
 
     /** Sets a string attribute. */
     public PolicySettings<A> with(Function<? super A, String> attribute, String value) {
-        return set(attributeName(attribute::apply), value);
+        return set(attributeName(attribute), value);
     }
 
     /** Sets an enum attribute. */
     public <E extends Enum<E>> PolicySettings<A> with(Function<? super A, E> attribute, E value) {
-        return set(attributeName(attribute::apply), value);
+        return set(attributeName(attribute), value);
     }
 
     /** Sets a class attribute. */
     public <T> PolicySettings<A> with(Function<? super A, Class<? extends T>> attribute, Class<? extends T> value) {
-        return set(attributeName(attribute::apply), value);
+        return set(attributeName(attribute), value);
     }
 
     /** Sets an array attribute, such as a list of exceptions. */
     @SafeVarargs
     public final <V> PolicySettings<A> with(Function<? super A, V[]> attribute, V... values) {
-        String name = attributeName(attribute::apply);
+        String name = attributeName(attribute);
         Object elements = Array.newInstance(attribute(name).getReturnType().getComponentType(), values.length);
         for (int i = 0; i < values.length; i++) {
             Array.set(elements, i, values[i]);
@@ -122,13 +131,13 @@ public final class PolicySettings<A extends Annotation> {
 
     /** Sets a predicate on results in place of a method name, such as for {@code Retry::on}. */
     public <R> PolicySettings<A> test(Function<? super A, String> attribute, Predicate<R> test) {
-        String name = attributeName(attribute::apply);
+        String name = attributeName(attribute);
         return withLambdas(name, Map.of(LAMBDA, test)).set(name, LAMBDA);
     }
 
     /** Sets a predicate on the exceptions or results of one type, such as for {@code Classify::failIf}. */
     public <T> PolicySettings<A> test(Function<? super A, String> attribute, Class<T> type, Predicate<? super T> test) {
-        String name = attributeName(attribute::apply);
+        String name = attributeName(attribute);
         OutcomePredicate.Overload typed =
                 new OutcomePredicate.Overload(type, (self, outcome) -> test.test(type.cast(outcome)));
         return withLambdas(name, Map.of(LAMBDA, typed)).set(name, LAMBDA);
@@ -136,13 +145,13 @@ public final class PolicySettings<A extends Annotation> {
 
     /** Sets a fallback in place of a method name, such as for {@code Fallback::fallbackMethod}. */
     public PolicySettings<A> answer(Function<? super A, String> attribute, Answer answer) {
-        String name = attributeName(attribute::apply);
+        String name = attributeName(attribute);
         return withLambdas(name, Map.of(LAMBDA, answer)).set(name, LAMBDA);
     }
 
     /** Sets alternates in place of method names, such as for {@code Redundant::alternates}. */
     public PolicySettings<A> instead(Function<? super A, String[]> attribute, Callable<?>... alternates) {
-        String name = attributeName(attribute::apply);
+        String name = attributeName(attribute);
         Map<String, Object> named = new LinkedHashMap<>();
         for (Callable<?> each : alternates) {
             named.put("alternate " + (named.size() + 1), each);
@@ -197,23 +206,19 @@ public final class PolicySettings<A extends Annotation> {
         return new PolicySettings<>(type, values, more, importedName);
     }
 
-    /**
-     * Returns the name of the attribute that a method reference calls, by applying it to a proxy that records the call.
-     */
-    private String attributeName(AttributeReference<A> attribute) {
-        String[] asked = new String[1];
-        Object recorder =
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    asked[0] = method.getName();
-                    // Return the default value of the method's return type.
-                    return Array.get(Array.newInstance(method.getReturnType(), 1), 0);
-                });
-        attribute.ask(type.cast(recorder));
-        if (asked[0] == null) {
+    /** Returns the name of the attribute that a method reference calls, by applying it to a recorder of the call. */
+    private String attributeName(Function<? super A, ?> attribute) {
+        List<String> asked = new ArrayList<>();
+        var unused = attribute.apply(SyntheticAnnotation.recorder(type, asked));
+        return last(asked);
+    }
+
+    private String last(List<String> asked) {
+        if (asked.isEmpty()) {
             throw new IllegalArgumentException(type.getSimpleName()
                     + ": the reference names no attribute; allowed: one such as Retry::maxRetries");
         }
-        return asked[0];
+        return asked.get(asked.size() - 1);
     }
 
     private Method attribute(String name) {
@@ -222,10 +227,5 @@ public final class PolicySettings<A extends Annotation> {
         } catch (NoSuchMethodException notOne) {
             throw new IllegalArgumentException(type.getSimpleName() + " has no attribute " + name, notOne);
         }
-    }
-
-    private interface AttributeReference<A> {
-        @Nullable
-        Object ask(A recorder);
     }
 }

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /** Expands {@link Resilient} into its parts where the weaver has not: in guards, proxies and aspects. */
@@ -34,27 +33,30 @@ final class ResilientPolicies {
                 values.put(attribute, SyntheticAnnotation.read(each, whole));
             }
         }
-        return SyntheticAnnotation.of(Objects.requireNonNull(Resilient.class.getAnnotation(type)), values);
+        return SyntheticAnnotation.of(SyntheticAnnotation.preset(type), values);
     }
 
     /** Returns the explicit attributes of a part, given those of the whole. */
     static Set<String> explicit(Set<String> ofWhole, Class<? extends Annotation> part) {
         Set<String> names = new HashSet<>(Set.of(ResilientParts.MARKER));
-        ResilientParts.attributes(part.getSimpleName()).forEach((from, to) -> {
-            if (ofWhole.contains(from)) {
-                names.add(to);
+        for (Map.Entry<String, String> each :
+                ResilientParts.attributes(part.getSimpleName()).entrySet()) {
+            if (ofWhole.contains(each.getKey())) {
+                names.add(each.getValue());
             }
-        });
+        }
         return names;
     }
 
     /** Returns the parts that no other policy of a guard replaces. */
     static List<Annotation> remaining(Annotation whole, List<PolicySettings<?>> policies) {
+        List<Class<? extends Annotation>> types = new ArrayList<>(PARTS);
+        for (PolicySettings<?> each : policies) {
+            types.remove(each.type());
+        }
         List<Annotation> parts = new ArrayList<>();
-        for (Class<? extends Annotation> type : PARTS) {
-            if (policies.stream().noneMatch(each -> each.type() == type)) {
-                parts.add(part(whole, type));
-            }
+        for (Class<? extends Annotation> type : types) {
+            parts.add(part(whole, type));
         }
         return parts;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Idempotent;
 import dev.reknit.Journaled;
 import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
@@ -19,10 +20,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The classes that a first use loads in a new JVM. They determine its time, and do not vary with the machine's load. */
@@ -42,7 +46,7 @@ class ColdStartTest {
 
     /** In addition, for a plan with a retry and a breaker. */
     private static final String PLAN = """
-            DeferredResult DeferredResults FailureMatcher GeneratedClasses GuardedMethod Guards Layer MetaAnnotations
+            DeferredResult DeferredResults FailureMatcher GeneratedClasses GuardedMethod Layer MetaAnnotations
             MethodStatus MethodStatus$NanoTime Observers Parts PlanBuilder PlanContext Policy States$Key Supertypes
             Violation WayCache WayCache$1 budget.BudgetNumbers circuitbreaker.BitWindow circuitbreaker.Breaker
             circuitbreaker.BreakerCounters circuitbreaker.BreakerListener circuitbreaker.BreakerMonitoring
@@ -60,7 +64,15 @@ class ColdStartTest {
             retry.RetryPolicy$RulesOutRetry retry.RetrySettings
             time.Daemons time.Daemons$Creation time.Nanos view.Viewed ~Backoff ~BreakerScope ~BreakerState
             ~BreakerWindow ~CircuitBreaker ~CircuitBreakerOpenException ~FaultToleranceException
-            ~ResultRejectedException ~Retry
+            ~ResultRejectedException ~Retry WovenPolicies config.SyntheticAnnotation config.PlainAnnotations
+            config.PlainAnnotations$OfRetry config.PlainAnnotations$OfCircuitBreaker
+            """;
+
+    /** In addition, for a guard with the same policies. Barriers in this nest load the classes of {@code state}. */
+    private static final String GUARD = """
+            Attempt Guard Guard$Body GuardedLambda Guarded$ResultTest IdlePolicies Invoker LaterWork
+            OutcomePredicate$Overload PolicySettings PolicySettings$Answer SharedPath config.GuardNames config.Target
+            state.UseLog state.TouchLog state.TouchLog$1
             """;
 
     /** In addition, for settings that do not concern the method. */
@@ -75,7 +87,7 @@ class ColdStartTest {
     /** In addition, for a file with a setting of the method. */
     private static final String SETTINGS = SOURCES + """
             IdlePolicies config.Amount config.Durations config.Key config.Overrides$Attributes config.PropertiesFile
-            config.Setting config.SyntheticAnnotation config.Texts config.Texts$Text config.Values ~InUnit
+            config.Setting config.Texts config.Texts$Text config.Values
             internal.PolicyOptions internal.PolicyOptions$Kind internal.PolicyOptions$Option
             """;
 
@@ -102,6 +114,9 @@ class ColdStartTest {
 
     private static final int MAX_STORE_LAMBDAS = 220;
 
+    /** The most classes of the runtime that the first call of {@code @Resilient} may load, with a setting. */
+    private static final int MAX_RESILIENT_CLASSES = 235;
+
     @TempDir
     Path directory;
 
@@ -127,15 +142,36 @@ class ColdStartTest {
         }
     }
 
-    static final class Preset {
-        private int attempts;
+    /** The tags stand for the annotations of other libraries, such as the one that Kotlin puts on each class. */
+    @Tag("foreign")
+    @Retry(jitter = 0)
+    @CircuitBreaker
+    static final class OnClass {
+        @Tag("foreign")
+        void call() {}
+    }
 
+    static final class Preset {
         @Resilient
+        @Idempotent
         Object call(String article) throws IOException {
-            if (++attempts == 1) {
+            if (FirstCall.failures-- > 0) {
                 throw new IOException("unavailable");
             }
             return article;
+        }
+    }
+
+    /** Has no annotations, which a guard would search for {@code @Configured}. */
+    static final class Guarding {
+        static void call(boolean resilient, ToLongFunction<Retry> jitter, Guard.Body<String, IOException> body)
+                throws IOException {
+            new Begin();
+            Guard guard = resilient
+                    ? Guard.of("work", Guard.policy(Resilient.class))
+                    : Guard.of("work", Guard.policy(Retry.class).with(jitter, 0), Guard.policy(CircuitBreaker.class));
+            guard.call(body);
+            new End();
         }
     }
 
@@ -151,6 +187,11 @@ class ColdStartTest {
 
     public static void main(String[] arguments) throws IOException {
         LoggerFactory.getLogger(ColdStartTest.class).info("started");
+        if (arguments[0].endsWith("guard")) {
+            // The application's own lambdas are linked before the measured section.
+            Guarding.call(arguments[0].startsWith("resilient"), Retry::jitter, () -> "done");
+            return;
+        }
         new Begin();
         switch (arguments[0]) {
             case "retried" -> new FirstCall().retried();
@@ -159,7 +200,12 @@ class ColdStartTest {
                 FirstCall.failures = 1;
                 new FirstCall().call();
             }
+            case "class" -> new OnClass().call();
             case "resilient" -> new Preset().call("article");
+            case "resilient fails" -> {
+                FirstCall.failures = 1;
+                new Preset().call("article");
+            }
             default -> new Counters().add("visits");
         }
         new End();
@@ -197,8 +243,30 @@ class ColdStartTest {
     }
 
     @Test
+    void firstCallWithPoliciesOfTheClass_parsesNoAnnotation() throws Exception {
+        assertLoads("class", "WovenPolicies", WITHOUT_PLAN + PLAN);
+    }
+
+    @Test
+    void firstCallOfAGuard_loadsOnlyTheListedClasses() throws Exception {
+        assertLoads("guard", "SharedPath", WITHOUT_PLAN + PLAN + GUARD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"resilient", "resilient guard"})
+    void firstResilientCallWithASetting_generatesNoClass(String use) throws Exception {
+        Files.writeString(directory.resolve("reknit.properties"), "Timeout/value = 20s\n");
+        List<String> loaded = loadedBy(use);
+
+        assertThat(ownClasses(loaded))
+                .contains("config.Durations", "bulkhead.Permits")
+                .hasSizeLessThanOrEqualTo(MAX_RESILIENT_CLASSES);
+        assertNothingGenerated(loaded);
+    }
+
+    @Test
     void resilientCallWithoutHttp_loadsNoReaderOfAClient() throws Exception {
-        assertThat(ownClasses(loadedBy("resilient")))
+        assertThat(ownClasses(loadedBy("resilient fails")))
                 .contains("HttpOutcomes", "retry.RetryLayer")
                 .doesNotContain("classify.HttpFailures", "client.HttpMessages", "client.Getter");
     }
@@ -212,9 +280,23 @@ class ColdStartTest {
         own.removeAll(List.of(allowed.split("\\s+")));
         assertThat(own).as("classes that are not listed").isEmpty();
         assertThat(matching(loaded, "javax.management|com.github.benmanes")).isEmpty();
+        assertNothingGenerated(loaded);
+    }
+
+    private static void assertNothingGenerated(List<String> loaded) {
         assertThat(matching(loaded, "java.lang.runtime.ObjectMethods"))
                 .as("a record's generated equals, hashCode or toString")
                 .isEmpty();
+        assertThat(matching(loaded, "sun.reflect.annotation|.*\\$Proxy\\d"))
+                .as("the parser of annotations, and proxies")
+                .isEmpty();
+        assertThat(matching(loaded, "dev.reknit.*\\$\\$Lambda")).as("lambdas").isEmpty();
+        // Later releases generate method handles for the reflective calls of constructors.
+        if (Runtime.version().feature() == 17) {
+            assertThat(matching(loaded, "java.lang.invoke.LambdaForm.*/"))
+                    .as("method handles")
+                    .isEmpty();
+        }
     }
 
     @Test
@@ -231,7 +313,7 @@ class ColdStartTest {
         assertThat(matching(listed, "jmx|metrics.(Catalogue|Gauge|Histogram|Meter$|Meter\\$|MeterType)|.*MXBean"))
                 .as("views of the counters")
                 .isEmpty();
-        assertThat(matching(listed, "config.(?!SettingException)"))
+        assertThat(matching(listed, "config.(?!SettingException|SyntheticAnnotation|PlainAnnotations)"))
                 .as("configuration")
                 .isEmpty();
     }

@@ -89,6 +89,13 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
         return declared != null && declared.byDefault != null && declared.byDefault.equals(value(attribute));
     }
 
+    /** Whether the annotation has an attribute, and its written value has the declared type. */
+    public boolean fits(String attribute) {
+        Attribute declared = ATTRIBUTES.get(type).get(attribute);
+        Object own = written.values().get(attribute);
+        return declared != null && own != null && AttributeTypes.fits(declared.type, own);
+    }
+
     /** Whether an attribute of the annotation has a default. */
     public boolean hasDefault(String attribute) {
         Attribute declared = ATTRIBUTES.get(type).get(attribute);

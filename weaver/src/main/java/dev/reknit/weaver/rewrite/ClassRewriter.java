@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The constructor names the constants. {@link #findExclusiveMethods}, {@link #callLoggingBodies} and
  * {@link #makeDurable} then configure the visitor. {@link #visitMethod} splits each guarded method, and
- * {@link #visitEnd} adds the fields.
+ * {@link #visitEnd} adds the fields and the {@link ValuesMethod}s.
  *
  * <p>The constants are in the class itself rather than in a holder class, because the agent would have to define a
  * holder in class loaders that it does not own, and the first call would load one more class. The new methods are
@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClassRewriter extends ClassVisitor {
     private final ClassPlan plan;
     private final ClassModel type;
+    private final ClassIndex index;
     /** The {@code serialVersionUID} to add, so that weaving does not change it; null if none is needed. */
     private final @Nullable Long serialVersion;
 
@@ -81,12 +82,13 @@ public final class ClassRewriter extends ClassVisitor {
      * Creates the visitor.
      *
      * @param next takes the woven class
-     * @param index finds superclasses, to see whether the class is serializable
+     * @param index finds superclasses and the types of annotations
      */
     public ClassRewriter(ClassVisitor next, ClassPlan plan, ClassIndex index) {
         super(OpenedClassReader.ASM_API, next);
         this.plan = plan;
         this.type = plan.type();
+        this.index = index;
         this.serialVersion = SerialVersion.toKeep(plan, index);
         this.plainReads = PlainReads.of(plan);
         for (MethodPlan each : plan.methods()) {
@@ -330,6 +332,7 @@ public final class ClassRewriter extends ClassVisitor {
         checkMemberLimits();
         RuleMarks.annotation(plan).accept(super.visitAnnotation(Marks.WOVEN, false));
         addConstantFields();
+        ValuesMethod.writeAll(cv, plan, index);
         if (plan.replicas() != null) {
             int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
             addField(flags, FrontPrologue.FIELD, FrontPrologue.FIELD_DESCRIPTOR, null);
@@ -348,7 +351,7 @@ public final class ClassRewriter extends ClassVisitor {
         // A margin for members that visitEnd may add, such as serialVersionUID and the class initializer.
         int spareFields = 3;
         int spareMethods = 2;
-        int methods = type.methods().size() + attemptGates.size() + stateGates.size() + exclusive.size();
+        int methods = type.methods().size() + 2 * attemptGates.size() + stateGates.size() + exclusive.size();
         Limits.check("fields", type.fields().size() + allConstants().size() + spareFields);
         Limits.check("methods", methods + spareMethods);
     }

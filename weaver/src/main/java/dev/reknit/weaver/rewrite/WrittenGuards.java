@@ -19,7 +19,7 @@ import net.bytebuddy.jar.asm.Type;
  * and copies of the annotations that the method inherits.
  */
 final class WrittenGuards {
-    private static final String GUARDS = Type.getDescriptor(Guards.class);
+    static final String GUARDS = Type.getDescriptor(Guards.class);
 
     private WrittenGuards() {}
 

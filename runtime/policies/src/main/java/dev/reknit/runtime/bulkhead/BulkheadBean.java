@@ -1,6 +1,7 @@
 package dev.reknit.runtime.bulkhead;
 
 import dev.reknit.runtime.Managed;
+import java.util.function.LongSupplier;
 
 /** The JMX bean of a bulkhead. */
 final class BulkheadBean implements Managed, BulkheadMXBean {
@@ -13,6 +14,16 @@ final class BulkheadBean implements Managed, BulkheadMXBean {
     /** Switches this bean to another bulkhead state, after the scope has changed. */
     void show(BulkheadState current) {
         permits = current;
+    }
+
+    /** Returns the source of a gauge. It is no lambda, because linking one would slow down the first call. */
+    LongSupplier reading(boolean waiting) {
+        return new LongSupplier() {
+            @Override
+            public long getAsLong() {
+                return waiting ? getWaiting() : getRunning();
+            }
+        };
     }
 
     @Override

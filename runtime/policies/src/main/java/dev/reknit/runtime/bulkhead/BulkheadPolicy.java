@@ -74,12 +74,13 @@ final class BulkheadPolicy implements Policy {
             state = keys;
             admission = new KeyedBulkhead(this, scope, keys);
         } else {
-            Permits permits = scope.state(Permits.class, () -> new Permits(bulkhead.value(), bulkhead.value()));
+            Permits permits = scope.stateOrElse(Permits.class, new Permits(bulkhead.value(), bulkhead.value()));
             state = permits;
             admission = new Unkeyed(this, permits);
         }
-        bean = scope.state(BulkheadBean.class, () -> new BulkheadBean(state));
-        meters = new BulkheadMeters(context.meters(), bean::getRunning, bean::getWaiting);
+        bean = scope.stateOrElse(BulkheadBean.class, new BulkheadBean(state));
+        meters = new BulkheadMeters(
+                context.meters(), bean.reading(/* waiting= */ false), bean.reading(/* waiting= */ true));
     }
 
     @Override

@@ -92,6 +92,33 @@ record BreakerSettings(
                 trialsByRatio ? Math.min(minimum, breaker.successThreshold()) : 0);
     }
 
+    // Implemented by hand, because linking the generated record methods slows down the first call.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof BreakerSettings that && components().equals(that.components());
+    }
+
+    @Override
+    public int hashCode() {
+        return components().hashCode();
+    }
+
+    private List<Object> components() {
+        return List.of(
+                delayNanos,
+                volume,
+                failureRatio,
+                successThreshold,
+                slowCallNanos,
+                slowCallRatio,
+                windowNanos,
+                trialTimeoutNanos,
+                minimumCalls,
+                delayFactor,
+                maxDelayNanos,
+                trialWindow);
+    }
+
     /** Returns the number of trials whose outcomes the breaker needs to close. */
     int neededTrials() {
         return trialWindow == 0 ? successThreshold : trialWindow;

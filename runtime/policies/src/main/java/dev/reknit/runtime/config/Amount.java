@@ -1,6 +1,5 @@
 package dev.reknit.runtime.config;
 
-import dev.reknit.InUnit;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -11,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** The value of a duration attribute. Negative values are markers or mistakes, and are never converted. */
 record Amount(long value, ChronoUnit unit) {
@@ -82,17 +80,11 @@ record Amount(long value, ChronoUnit unit) {
     static List<String> attributesIn(Class<? extends Annotation> type, String unitName) {
         List<String> names = new ArrayList<>();
         for (Method each : type.getDeclaredMethods()) {
-            if (unitName.equals(unitOf(each))) {
+            if (unitName.equals(SyntheticAnnotation.unitOf(each))) {
                 names.add(each.getName());
             }
         }
         return names;
-    }
-
-    /** Returns the name of the attribute that gives an attribute's unit; null if it is no duration. */
-    static @Nullable String unitOf(Method attribute) {
-        InUnit unit = attribute.getAnnotation(InUnit.class);
-        return unit == null ? null : unit.value();
     }
 
     private boolean isWholeIn(ChronoUnit other) {

@@ -96,18 +96,6 @@ public final class Configuration {
     }
 
     /**
-     * Registers a guard of a class, so that keys may name it like a method.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public static void addGuard(Class<?> owner, String name, List<String> policies) {
-        Inspection.GUARDS
-                .get(owner)
-                .computeIfAbsent(name, unknown -> ConcurrentHashMap.newKeySet())
-                .addAll(policies);
-    }
-
-    /**
      * Starts from empty sources, because plans were built without settings before this object existed. A setting that
      * has appeared since then counts as a change when it is read, so those plans are rebuilt.
      *

@@ -87,7 +87,7 @@ public final class Defaults {
         Map<String, Object> values = new LinkedHashMap<>();
         for (Map.Entry<String, Setting> each : settings.entrySet()) {
             String name = each.getKey();
-            String unit = Amount.unitOf(attribute(name));
+            String unit = SyntheticAnnotation.unitOf(attribute(name));
             if (unit == null) {
                 values.put(name, Values.parse(each.getValue(), attribute(name), units, classes));
             } else {
@@ -114,7 +114,9 @@ public final class Defaults {
                 lookup.apply(setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unitName);
         return configured != null
                 ? Values.choice(configured, ChronoUnit.class)
-                : attribute(unitName).getDefaultValue() instanceof ChronoUnit builtIn ? builtIn : ChronoUnit.MILLIS;
+                : SyntheticAnnotation.defaults(type).get(unitName) instanceof ChronoUnit unit
+                        ? unit
+                        : ChronoUnit.MILLIS;
     }
 
     private Method attribute(String name) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +22,6 @@ final class Inspection {
             Inspection.class
                             .getPackageName()
                             .substring(0, Inspection.class.getPackageName().lastIndexOf('.') + 1) + "Guard";
-
-    /** The policies of each guard that a class has created, by the guard's name. */
-    static final ClassValue<Map<String, Set<String>>> GUARDS = new ClassValue<>() {
-        @Override
-        protected Map<String, Set<String>> computeValue(Class<?> type) {
-            return new ConcurrentHashMap<>();
-        }
-    };
 
     private Inspection() {}
 
@@ -77,7 +68,7 @@ final class Inspection {
             return;
         }
         // The name of a guard may have parentheses, as those of Feign's methods do.
-        Map<String, Set<String>> guards = GUARDS.get(type);
+        Map<String, Set<String>> guards = GuardNames.of(type);
         Set<String> policiesOfGuard = guards.getOrDefault(key.method() + key.parameters(), guards.get(key.method()));
         if (policiesOfGuard != null) {
             checkGuard(key, type, policiesOfGuard);

@@ -66,7 +66,7 @@ public final class Values {
      */
     public static Object parse(Setting setting, Method attribute, Function<String, ChronoUnit> units, Classes classes) {
         try {
-            String unit = Amount.unitOf(attribute);
+            String unit = SyntheticAnnotation.unitOf(attribute);
             if (unit != null) {
                 String unitKey = setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unit;
                 return Durations.parse(setting.value(), units.apply(unit), unitKey);
@@ -108,7 +108,7 @@ public final class Values {
         for (Map.Entry<String, Setting> each : settings.entrySet()) {
             String name = each.getKey();
             Method attribute = Policies.attribute(type, name).orElseThrow();
-            String unit = Amount.unitOf(attribute);
+            String unit = SyntheticAnnotation.unitOf(attribute);
             try {
                 if (unit == null) {
                     values.put(name, parse(each.getValue(), attribute, units, classes));

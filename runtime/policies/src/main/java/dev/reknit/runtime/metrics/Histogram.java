@@ -1,8 +1,8 @@
 package dev.reknit.runtime.metrics;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * bucket. The width of a bucket is therefore at most 1/16 of its lower bound, and its midpoint is within 1/32 of any
  * value in the bucket. This is the idea of HdrHistogram (G. Tene, 2012), with 4 bits of precision. There are 976
  * buckets. A row of 16 buckets is allocated when the first value falls into it, so durations between a microsecond and
- * a second need 2.6 kB. Recording takes one atomic add in a bucket and two adds in striped cells; it takes no lock and
- * never blocks.
+ * a second need 2.6 kB. Recording takes one atomic add in a bucket, one in striped cells, and an update for a new
+ * maximum; it takes no lock and never blocks.
  *
  * @hidden Internal; not part of the API.
  */
@@ -25,7 +25,7 @@ public final class Histogram implements Instrument {
 
     private final AtomicReferenceArray<AtomicLongArray> rows = new AtomicReferenceArray<>(ROWS);
     private final LongAdder sum = new LongAdder();
-    private final LongAccumulator largest = new LongAccumulator(Math::max, 0);
+    private final AtomicLong largest = new AtomicLong();
 
     /** Receives each value; null if there is no receiver. */
     private volatile @Nullable Taker taker;
@@ -57,7 +57,10 @@ public final class Histogram implements Instrument {
         long taken = Math.max(0, value);
         int bucket = bucket(taken);
         sum.add(taken * times);
-        largest.accumulate(taken);
+        long known = largest.get();
+        while (taken > known && !largest.compareAndSet(known, taken)) {
+            known = largest.get();
+        }
         row(bucket / ROW).getAndAdd(bucket % ROW, times);
         Taker receiver = taker;
         if (receiver != null) {

@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,12 +103,12 @@ public final class MeterSet {
 
     /** Returns a histogram; see {@link #counter}. */
     public Histogram histogram(MeterType type, String... tags) {
-        return (Histogram) instrument(type, tags, Histogram::new);
+        return (Histogram) instrument(type, tags, new Histogram());
     }
 
     /** Creates a gauge, or replaces its source; see {@link #counter}. */
     public void gauge(MeterType type, LongSupplier reading, String... tags) {
-        ((Gauge) instrument(type, tags, () -> new Gauge(reading))).read(reading);
+        ((Gauge) instrument(type, tags, new Gauge(reading))).read(reading);
     }
 
     /**
@@ -132,10 +131,10 @@ public final class MeterSet {
         return successes.computeIfAbsent(List.copyOf(counters), all -> new SuccessCount(all, watched));
     }
 
-    private Instrument instrument(MeterType type, String[] tags, Supplier<Instrument> create) {
+    private Instrument instrument(MeterType type, String[] tags, Instrument initial) {
         List<String> key = key(checkAndRegister(type, tags), tags);
         Instrument known = instruments.get(key);
-        return known != null ? known : add(key, create.get());
+        return known != null ? known : add(key, initial);
     }
 
     /** Checks the tags, registers the type, and returns its name. */

@@ -63,6 +63,11 @@ public final class CallScope {
         return scope == BreakerScope.CLASS ? context.ofClass(type, create) : context.state(type, create);
     }
 
+    /** Like {@link #state}, for state that is cheap to create. It links no lambda during the first call. */
+    public <S> S stateOrElse(Class<S> type, S initial) {
+        return context.stateOrElse(scope, name, type, initial);
+    }
+
     /** Returns the key of a call. An object is represented by a random id, so that the state does not retain it. */
     public Object key(@Nullable Object self, @Nullable Object key) {
         if (scope == BreakerScope.INSTANCE) {
@@ -91,7 +96,7 @@ public final class CallScope {
     public void announce(Object settings) {
         Site site = context.method().site();
         Announced now = new Announced(site, scope, settings);
-        Announcements known = state(Announcements.class, () -> new Announcements(new ConcurrentHashMap<>()));
+        Announcements known = stateOrElse(Announcements.class, new Announcements(new ConcurrentHashMap<>()));
         Announced before = known.byPolicy.put(policy, now);
         // A configuration change reaches the methods one by one, so only a method's first settings are compared.
         boolean isFirst = known.byPolicy.put(policy + " " + site, now) == null;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link Frame} is the slot of one watched call. Its <i>state</i> is a long, with the deadline above a status of
  * two bits. A <i>ticket</i> is the index of a frame plus 1. A frame has <i>fired</i> if the thread has found it due.
  */
-final class TimeoutWatchdog implements Watch {
+final class TimeoutWatchdog implements Watch, Runnable {
     /** The origin from which deadlines are measured, so that they fit into 62 bits. */
     private static final long ORIGIN = System.nanoTime();
 
@@ -173,7 +173,7 @@ final class TimeoutWatchdog implements Watch {
             return;
         }
         try {
-            thread = Daemons.create("reknit-timeout", Daemons.supervised(this::run));
+            thread = Daemons.create("reknit-timeout", Daemons.supervised(this));
             thread.start();
         } catch (Throwable noThreadLeft) {
             // The thread could not be started, so this call is not watched. The next call tries again.
@@ -182,7 +182,8 @@ final class TimeoutWatchdog implements Watch {
         }
     }
 
-    private void run() {
+    @Override
+    public void run() {
         while (true) {
             long next = interruptDue();
             if (next == NEVER && SystemTime.isPaused() && tryEndThread()) {

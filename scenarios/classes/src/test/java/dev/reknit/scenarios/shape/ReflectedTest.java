@@ -111,7 +111,7 @@ class ReflectedTest {
         assertThat(Arrays.stream(Reflected.class.getDeclaredMethods())
                         .filter(each -> each.isSynthetic() || each.getName().startsWith("reknit$"))
                         .filter(each -> !ofTracked.contains(each.getName()) && !isForFields(each)))
-                .hasSize(Way.current().addsMembers() ? 5 : 0)
+                .hasSize(Way.current().addsMembers() ? 7 : 0)
                 .allMatch(each -> each.getName().startsWith("reknit$") && Modifier.isPrivate(each.getModifiers()));
     }
 

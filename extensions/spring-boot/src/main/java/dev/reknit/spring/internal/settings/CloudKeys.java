@@ -5,8 +5,8 @@ import dev.reknit.CircuitBreaker;
 import dev.reknit.RateLimit;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
-import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Defaults;
+import dev.reknit.runtime.config.GuardNames;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Setting;
 import java.lang.annotation.Annotation;
@@ -51,7 +51,7 @@ public final class CloudKeys {
      * the keys are validated.
      */
     public static String place(String id) {
-        Configuration.addGuard(
+        GuardNames.add(
                 ClassUtils.resolveClassName(OWNER, CloudKeys.class.getClassLoader()),
                 id,
                 POLICIES.stream().map(Class::getSimpleName).toList());
