@@ -1,6 +1,13 @@
 package dev.reknit.jdbc.shared;
 
-/** A durable object with three registers: a field of its own, a field of a part, and an element of an array. */
+import com.google.common.collect.Multiset;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A durable object with six registers: a field of its own, a field of a part, and the element of an array, a list, a
+ * map and a library's collection.
+ */
 public interface Registers {
     /** The amount with which each register begins. */
     long OPENING = 10;
@@ -16,6 +23,14 @@ public interface Registers {
         Value replace(Value next);
     }
 
+    /** The woven code that uses a library's collection, as an application would. */
+    interface Bags {
+        Value valueOf(Multiset<Value> bag);
+
+        /** Returns the previous value. */
+        Value replace(Multiset<Value> bag, Value next);
+    }
+
     Value value();
 
     /** Returns the previous value. */
@@ -24,4 +39,13 @@ public interface Registers {
     Part part();
 
     Value[] array();
+
+    List<Value> list();
+
+    Map<Value, Boolean> map();
+
+    Multiset<Value> bag();
+
+    /** Returns a list in a field that is not final, which a change of another process therefore replaces. */
+    List<String> notes();
 }

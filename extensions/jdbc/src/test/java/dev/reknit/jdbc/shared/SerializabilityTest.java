@@ -1,34 +1,44 @@
 package dev.reknit.jdbc.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Multiset;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.reknit.AtomicConflictException;
 import dev.reknit.CheckpointDeadlockException;
+import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.jdbc.shared.History.Call;
 import dev.reknit.jdbc.shared.History.Version;
+import dev.reknit.jdbc.shared.Registers.Bags;
 import dev.reknit.jdbc.shared.Registers.Part;
 import dev.reknit.jdbc.shared.Registers.Value;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Concurrent atomic calls read registers by getters and through parts, decide, and write. */
+/** Concurrent atomic calls read registers by getters and through parts, which they may hold already, and write. */
 @Timeout(600)
 @Tag("integration")
 class SerializabilityTest {
@@ -36,7 +46,7 @@ class SerializabilityTest {
     private static final int SCALE = Boolean.getBoolean("reknit.slow") ? 20 : 1;
     private static final int THREADS = 4;
     private static final int OBJECTS = 4;
-    private static final int REGISTERS = 3 * OBJECTS;
+    private static final int REGISTERS = 6 * OBJECTS;
     private static final Class<?> TYPE = WovenClasses.load("StoredRegisters");
 
     private final Queue<Call> committed = new ConcurrentLinkedQueue<>();
@@ -67,6 +77,34 @@ class SerializabilityTest {
                 run(75 * SCALE, List.of(one, other));
                 auditAndCheck(List.of(one, other));
             }
+        }
+    }
+
+    @Test
+    void collectionThatAnotherInstanceHasReplaced_isRefused() {
+        DataSource database = TestDatabase.emptyInMemory();
+        Executor atomic = (Executor) newService();
+        try (SharedNode one = new SharedNode(database);
+                SharedNode other = new SharedNode(database)) {
+            Registers here = one.call(() -> (Registers) Checkpoints.get(TYPE, "object"));
+            Value first = one.call(() -> here.replace(here.value()));
+            List<String> held = one.call(here::notes);
+            other.call(() -> {
+                atomic.execute(() ->
+                        ((Registers) Checkpoints.get(TYPE, "object")).notes().add("closed"));
+                return true;
+            });
+
+            one.call(() -> {
+                Runnable decide = () -> here.replace(new Value(1, held.size()));
+                assertThatThrownBy(() -> atomic.execute(decide)).isInstanceOf(AtomicConflictException.class);
+                assertThat(here.notes()).containsExactly("closed");
+                assertThatThrownBy(() -> atomic.execute(decide))
+                        .isInstanceOf(RefusedCallException.class)
+                        .hasMessageContainingAll("java.util.ArrayList", "inside the atomic method");
+                assertThat(here.value()).isEqualTo(first);
+                return true;
+            });
         }
     }
 
@@ -119,6 +157,17 @@ class SerializabilityTest {
         private static final long serialVersionUID = 1;
     }
 
+    /** The parts of an object. The call reaches the JDK's collections only through views. */
+    private record Held(Part part, List<Value> list, Set<Value> keys, Multiset<Value> bag) {
+        Held(Registers object) {
+            this(
+                    object.part(),
+                    Collections.unmodifiableList(object.list()),
+                    object.map().keySet(),
+                    object.bag());
+        }
+    }
+
     /** Makes the calls of one thread. */
     private final class Client {
         private final Random random;
@@ -128,7 +177,7 @@ class SerializabilityTest {
                 .toList();
 
         /** The parts, as obtained before the running call. */
-        private List<Part> held = List.of();
+        private List<Held> held = List.of();
 
         private Call running = new Call(0, List.of(), List.of());
 
@@ -183,7 +232,7 @@ class SerializabilityTest {
 
         private void commit(boolean usesHeldParts, Runnable body) {
             while (true) {
-                held = usesHeldParts ? objects.stream().map(Registers::part).toList() : List.of();
+                held = usesHeldParts ? objects.stream().map(Held::new).toList() : List.of();
                 running = new Call(attempts.incrementAndGet(), new ArrayList<>(), new ArrayList<>());
                 try {
                     ((Executor) service).execute(body);
@@ -199,9 +248,16 @@ class SerializabilityTest {
 
         private long read(int register) {
             Registers object = objects.get(register % OBJECTS);
+            Held parts = held.isEmpty() ? null : held.get(register % OBJECTS);
             Value value = switch (register / OBJECTS) {
                 case 0 -> object.value();
-                case 1 -> (held.isEmpty() ? object.part() : held.get(register % OBJECTS)).value();
+                case 1 -> (parts == null ? object.part() : parts.part()).value();
+                case 2 -> (parts == null ? object.list() : parts.list()).get(0);
+                case 3 ->
+                    (parts == null ? object.map().keySet() : parts.keys())
+                            .iterator()
+                            .next();
+                case 4 -> ((Bags) service).valueOf(parts == null ? object.bag() : parts.bag());
                 default -> object.array()[0];
             };
             running.read().add(new Version(register, value.writer()));
@@ -216,11 +272,27 @@ class SerializabilityTest {
             Value before = switch (register / OBJECTS) {
                 case 0 -> object.replace(next);
                 case 1 -> object.part().replace(next);
+                case 2 -> object.list().set(0, next);
+                case 3 -> replaceKey(object.map(), next);
+                case 4 ->
+                    ((Bags) service)
+                            .replace(
+                                    held.isEmpty()
+                                            ? object.bag()
+                                            : held.get(register % OBJECTS).bag(),
+                                    next);
                 default -> ((BiFunction<Value[], Value, Value>) service).apply(object.array(), next);
             };
             running.overwritten().add(new Version(register, before.writer()));
             Thread.yield();
         }
+    }
+
+    private static Value replaceKey(Map<Value, Boolean> map, Value next) {
+        Value before = map.keySet().iterator().next();
+        map.clear();
+        map.put(next, true);
+        return before;
     }
 
     private static Object newService() {

@@ -1,10 +1,16 @@
 package dev.reknit.jdbc.woven;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.jdbc.shared.Registers;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 
@@ -16,6 +22,10 @@ public class StoredRegisters implements Registers {
     private Value value = new Value(0, OPENING);
     private Cell part = new Cell();
     private Value[] array = {new Value(0, OPENING)};
+    private List<String> notes = new ArrayList<>();
+    private final List<Value> list = new ArrayList<>(List.of(new Value(0, OPENING)));
+    private final Map<Value, Boolean> map = new HashMap<>(Map.of(new Value(0, OPENING), true));
+    private final Multiset<Value> bag = HashMultiset.create(List.of(new Value(0, OPENING)));
 
     static final class Cell implements Part {
         private Value value = new Value(0, OPENING);
@@ -33,8 +43,8 @@ public class StoredRegisters implements Registers {
         }
     }
 
-    /** Runs a task as an atomic call that locks nothing in advance, and assigns array elements in woven code. */
-    public static final class Service implements Executor, BiFunction<Value[], Value, Value> {
+    /** Runs a task as an atomic call that locks nothing in advance, and uses untracked parts in woven code. */
+    public static final class Service implements Executor, BiFunction<Value[], Value, Value>, Bags {
         @Override
         @Atomic
         public void execute(Runnable task) {
@@ -45,6 +55,19 @@ public class StoredRegisters implements Registers {
         public Value apply(Value[] array, Value next) {
             Value before = array[0];
             array[0] = next;
+            return before;
+        }
+
+        @Override
+        public Value valueOf(Multiset<Value> bag) {
+            return bag.iterator().next();
+        }
+
+        @Override
+        public Value replace(Multiset<Value> bag, Value next) {
+            Value before = valueOf(bag);
+            bag.remove(before);
+            bag.add(next);
             return before;
         }
     }
@@ -74,6 +97,26 @@ public class StoredRegisters implements Registers {
     @Override
     public Value[] array() {
         return array;
+    }
+
+    @Override
+    public List<Value> list() {
+        return list;
+    }
+
+    @Override
+    public Map<Value, Boolean> map() {
+        return map;
+    }
+
+    @Override
+    public Multiset<Value> bag() {
+        return bag;
+    }
+
+    @Override
+    public List<String> notes() {
+        return notes;
     }
 
     @Override

@@ -115,6 +115,7 @@ public final class AtomicGate {
                     sampleWeight,
                     began);
         } catch (Throwable refused) {
+            unit.reads(null);
             unit.takeBack(); // Locking a shared object may have begun a transaction.
             meters.rolledBack();
             throw refused;

@@ -124,6 +124,9 @@ public abstract class HeldLocks {
 
     /** Sets the log that receives the reads from now on; null for none. */
     public final void reads(@Nullable ReadLog log) {
+        if ((reads == null) != (log == null)) {
+            AtomicThreads.count(/* begins= */ log != null);
+        }
         reads = log;
     }
 

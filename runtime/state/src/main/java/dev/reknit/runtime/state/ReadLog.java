@@ -1,32 +1,28 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.locks.LockWait;
+import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.concurrent.ConcurrentHashMap.KeySetView;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the accesses of an atomic call to durable objects that it may not have locked. Woven code calls the
- * <i>read barrier</i>, {@link #reading}, before it reads a field of durable state. The subclass keeps the call
- * serializable, and any of its methods may wait for a lock, or throw the exceptions of {@link HeldLocks#lock}. An
- * instance is confined to the thread of its call.
+ * <i>read barrier</i>, {@link #reading}, before it reads a field of durable state, and tracked collections call
+ * {@link ScopeSlot#beforeRead}. The subclass keeps the call serializable, and any of its methods may wait for a lock,
+ * or throw the exceptions of {@link HeldLocks#lock}. An instance is confined to the thread of its call.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public abstract class ReadLog {
-    /** Spares applications without atomic calls the lookup. Not volatile, since a thread needs only its own write. */
-    private static boolean isUsed;
-
     /** Creates the log of a call that is about to begin. */
-    @SuppressWarnings("StaticAssignmentInConstructor")
-    protected ReadLog() {
-        if (!isUsed) {
-            isUsed = true;
-        }
-    }
+    protected ReadLog() {}
 
     /** Returns the log of this thread's atomic call; null if there is none, or if the runtime is reading the state. */
     public static @Nullable ReadLog current() {
-        UndoLog log = isUsed ? ScopeSlot.current() : null;
+        UndoLog log = ScopeSlot.mayBeInAtomicCall() ? ScopeSlot.current() : null;
         return log == null ? null : of(log);
     }
 
@@ -43,11 +39,26 @@ public abstract class ReadLog {
         }
     }
 
-    /** Called when a call has obtained a value. A tracked collection has no read barriers, so it counts as read now. */
+    static void readingCollection(Marked collection) {
+        ReadLog reads = collection.reknit$mark() == 0 ? null : current();
+        if (reads != null) {
+            reads.read(collection);
+        }
+    }
+
+    /**
+     * Called when a call has obtained a value. Some collections count as read now: the JDK can read a bit set, an enum
+     * map or the key set of a concurrent map without calling it, and the barrier behind a synchronized view would wait
+     * under that monitor.
+     */
     static void obtained(@Nullable Object value, UndoLog log) {
         ReadLog reads = of(log);
-        if (reads != null && value instanceof TrackedCollection && value instanceof Marked collection) {
-            reads.read(collection);
+        if (reads != null && value != null && !(value instanceof String)) {
+            Object source = value instanceof KeySetView<?, ?> keys ? keys.getMap() : SynchronizedViews.unwrap(value);
+            if ((source != value || source instanceof BitSet || source instanceof EnumMap)
+                    && source instanceof Marked collection) {
+                reads.read(collection);
+            }
         }
     }
 
@@ -91,6 +102,11 @@ public abstract class ReadLog {
 
     /** Returns whether this call fails if it is in a deadlock, so that the calls which only write never do. */
     public abstract boolean givesWay();
+
+    /** Returns the shared object whose state had a part before its latest reload; null if there is none. */
+    protected static @Nullable Object sharedOwnerOf(Marked part) {
+        return ScopeSlot.hasWriteGuards ? WriteGuard.ownerOf(part) : null;
+    }
 
     /** Waits until the call or the background work that holds an object's lock has released it. */
     protected static void awaitRelease(Object object, InstanceLock lock, Site site) {

@@ -74,6 +74,10 @@ public interface Residence {
 
     /** Protects the tracked parts of a shared object from changes without its lock. */
     interface Guard {
+        /** Returns the shared object; null if this process no longer uses it. */
+        @Nullable
+        Object owner();
+
         /** Throws to reject a write to a part. */
         void checkWrite(Object part);
 

@@ -49,6 +49,12 @@ public final class ScopeSlot {
     /** Whether any state has a {@link WriteGuard}. Set before that state is published; until then, barriers skip it. */
     static boolean hasWriteGuards;
 
+    /** Whether a thread has ever begun an atomic call. Not volatile, since a thread needs only its own write. */
+    static boolean hasAtomicCalls;
+
+    /** Whether a concurrent map has ever returned its key set. Set before that key set is published. */
+    static boolean hasKeySetViews;
+
     /** Marks a position that no thread has claimed. */
     private static final ScopeSlot FREE = new ScopeSlot(null);
 
@@ -174,6 +180,26 @@ public final class ScopeSlot {
             ReadLog.writing(collection, log);
         }
         return log;
+    }
+
+    /** Returns false if this thread is certainly in no atomic call. */
+    public static boolean mayBeInAtomicCall() {
+        return hasAtomicCalls && AtomicThreads.mayIncludeCurrent();
+    }
+
+    /** The {@linkplain ReadLog read barrier} of a tracked collection. It must precede the read. */
+    public static void beforeRead(Marked collection) {
+        if (mayBeInAtomicCall()) {
+            ReadLog.readingCollection(collection);
+        }
+    }
+
+    /** Like {@link #beforeRead}, before a map returns a key set that {@linkplain HeldParts has no barriers}. */
+    public static void beforeKeySetView(Marked map) {
+        if (!hasKeySetViews) {
+            hasKeySetViews = true;
+        }
+        beforeRead(map);
     }
 
     /** As {@link WriteGuard#check}, without loading that class. */

@@ -260,6 +260,11 @@ public abstract class StateParts {
         return PartOwners.isOnlyIn(part, root());
     }
 
+    /** Returns whether this state is the last one that has {@linkplain #own acquired} a part. */
+    public final boolean isNewestOwner(Object part) {
+        return PartOwners.newest(part) == this;
+    }
+
     /** Returns whether any state {@linkplain #own owns} an unmarked part. */
     public static boolean isAnyOwned() {
         return PartOwners.isUsed();

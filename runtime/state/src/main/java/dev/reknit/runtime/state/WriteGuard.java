@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import org.jspecify.annotations.Nullable;
 
 /** Lets a durable object reject the writes to its tracked parts. Thread-safe. */
 final class WriteGuard {
@@ -18,6 +19,12 @@ final class WriteGuard {
             check.checkWrite(part);
         }
         return check != null;
+    }
+
+    /** Returns the shared object that has given a part its mark, also during a reload; null if that is unknown. */
+    static @Nullable Object ownerOf(Marked part) {
+        Residence.Guard guard = Keeper.hasNumber(part) ? CHECKS.getIfPresent(Keeper.ownerId(part)) : null;
+        return guard == null ? null : guard.owner();
     }
 
     /** Shows a part to its owner before a call logs or copies it. */

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Serializers;
@@ -14,6 +15,7 @@ import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.collections.Shown;
 import dev.reknit.runtime.store.IoThread;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +24,13 @@ import org.jspecify.annotations.Nullable;
  * class also registers the owner of unwoven parts, which have no mark to name it, and warns of large copies.
  */
 final class DurableParts extends StateParts {
+    /** Leaves out the immutable classes of the known libraries, which many states hold as values. */
     private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return LibraryTypes.isUnwoven(Serializers.of(type)) && !LibraryTypes.isKnown(type);
+            Serializer serializer = Serializers.of(type);
+            return LibraryTypes.isUnwoven(serializer)
+                    && !(LibraryTypes.isKnown(type) && serializer.descriptor().isFixed());
         }
     };
 
@@ -51,10 +56,16 @@ final class DurableParts extends StateParts {
         hasUnwoven = hasUnwoven || UNWOVEN.get(part.getClass());
         if (hasUnwoven && CopyRules.isCopied(part) && !FixedObjects.isFixed(part)) {
             own(part);
-            if (binding.object().isMovable() && UNWOVEN.get(part.getClass()) && !isOnlyOwner(part)) {
+            if (binding.object().isMovable() && isEntityOrCollection(part) && !isOnlyOwner(part)) {
                 table.addForeign(part);
             }
         }
+    }
+
+    /** Leaves out the comparators and factories that the collections of a known library have in common. */
+    private static boolean isEntityOrCollection(Object part) {
+        return UNWOVEN.get(part.getClass())
+                && (part instanceof Iterable || part instanceof Map || !LibraryTypes.isKnown(part.getClass()));
     }
 
     @Override

@@ -3,11 +3,13 @@ package dev.reknit.runtime.durable.commit;
 import dev.reknit.AtomicConflictException;
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.LockTimeoutException;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.types.FixedObjects;
+import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Unloading;
@@ -16,6 +18,7 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ReadLog;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.VarHandle;
 import java.util.Collections;
@@ -78,6 +81,9 @@ public final class ReadSet extends ReadLog {
     /** The object that has caused a conflict. The call fails even if it has caught that exception. */
     private @Nullable Object conflicting;
 
+    /** A collection that the call has read, and that a shared object may have replaced; see {@link #refuseOutdated}. */
+    private @Nullable Object outdated;
+
     /** The first read of an object. */
     private static final class Read {
         private final Object root;
@@ -127,7 +133,19 @@ public final class ReadSet extends ReadLog {
                 readOwner = Keeper.of(object);
             } else if (owner != null && mayBePart(object, owner)) {
                 readHeldPart(object, owner.object());
+            } else if (owner == null ? Keeper.isOrphan(object) : owner.isClosed()) {
+                readAfterReload(object);
             }
+        }
+    }
+
+    /** Waits for a reload that may be running, since only its end shows whether a part has kept its place. */
+    private void readAfterReload(Marked part) {
+        if (sharedOwnerOf(part) instanceof Marked owner) {
+            read(owner);
+        }
+        if (part instanceof TrackedCollection && Keeper.isOrphan(part)) {
+            outdated = part;
         }
     }
 
@@ -274,9 +292,25 @@ public final class ReadSet extends ReadLog {
 
     @Override
     protected void use(Object part, Object owner) {
-        if (InstanceLock.listenerOf(owner) instanceof CommitTarget target
-                && target.calls().object().saves()) {
-            lockForHeldPart(part, target.calls().object());
+        if (InstanceLock.listenerOf(owner) instanceof CommitTarget target) {
+            ObjectContext object = target.calls().object();
+            if (object.isMovable() && LibraryTypes.isKnown(part.getClass())) {
+                lockForLibraryPart(part, owner, object);
+            } else if (object.saves()) {
+                lockForHeldPart(part, object);
+            }
+        }
+    }
+
+    /** Catching up refills or replaces a library's collection, so it must precede the use and the copy of that part. */
+    private void lockForLibraryPart(Object part, Object root, ObjectContext owner) {
+        if (!owner.saves() || owner.lock().isLocked() || !hasLeft(part, root)) {
+            lock(owner);
+        }
+        boolean isOfEarlierState = InstanceLock.listenerOf(root) instanceof CommitTarget current
+                && !current.calls().forCommit().parts().isNewestOwner(part);
+        if (isOfEarlierState && owner.saves() && hasLeft(part, root)) {
+            outdated = part;
         }
     }
 
@@ -391,6 +425,9 @@ public final class ReadSet extends ReadLog {
                 validate(each, locksRows);
             }
         }
+        if (locksRows && outdated != null) {
+            refuseOutdated(outdated);
+        }
         if (locksRows && !missing.isEmpty()) {
             missing.forEach((identity, exists) -> {
                 if (exists.getAsBoolean()) {
@@ -403,13 +440,30 @@ public final class ReadSet extends ReadLog {
         }
     }
 
+    /** A replaced collection lacks the changes of other processes. A retry would read it again. */
+    private void refuseOutdated(Object collection) {
+        Class<?> type =
+                collection instanceof TrackedCollection ? collection.getClass().getSuperclass() : collection.getClass();
+        unit.forEachLock(each -> {
+            if (each.residence() != null) {
+                throw new RefusedCallException(unit + " was rolled back: it has used a "
+                        + type.getName()
+                        + " that is no longer a part of its object, because another process has removed or replaced"
+                        + " it. Get the collection inside the atomic method, or pass a copy");
+            }
+        });
+    }
+
     private void validate(Read read, boolean locksRows) {
         InstanceLock lock = read.object.lock();
         if (read.object.isMovable() && locksRows) {
             unit.lock(read.root, site); // Loads the changes of other processes, and checks the version.
             return;
         }
-        if (lock.isLocked() && !read.object.isMovable() && isStillRead(read)) {
+        if (lock.isLocked() && isStillRead(read)) {
+            if (read.object.isMovable()) { // The holder may be waiting in the database for this call.
+                throw conflict(read.object);
+            }
             awaitRelease(read.root, lock, site);
         }
         checkUnchanged(read);

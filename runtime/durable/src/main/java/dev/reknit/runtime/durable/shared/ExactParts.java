@@ -75,6 +75,11 @@ final class ExactParts {
     void guard() {
         Residence.Guard check = new Residence.Guard() {
             @Override
+            public @Nullable Object owner() {
+                return isInitialized && !copy.hasEnded() ? copy.self : null;
+            }
+
+            @Override
             public void checkWrite(Object part) {
                 check(part);
             }

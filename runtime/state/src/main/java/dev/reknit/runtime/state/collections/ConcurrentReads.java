@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Collections;
 import java.util.Enumeration;
@@ -58,19 +59,64 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
     }
 
     @Override
+    public final int size() {
+        ScopeSlot.beforeRead(this);
+        return super.size();
+    }
+
+    @Override
+    public final boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
+        return super.isEmpty();
+    }
+
+    @Override
+    public final long mappingCount() {
+        ScopeSlot.beforeRead(this);
+        return super.mappingCount();
+    }
+
+    @Override
+    public final boolean containsValue(Object value) {
+        ScopeSlot.beforeRead(this);
+        return super.containsValue(value);
+    }
+
+    @Override
+    public final boolean equals(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.equals(o);
+    }
+
+    @Override
+    public final int hashCode() {
+        ScopeSlot.beforeRead(this);
+        return super.hashCode();
+    }
+
+    @Override
+    public final String toString() {
+        ScopeSlot.beforeRead(this);
+        return super.toString();
+    }
+
+    @Override
     public final @Nullable V get(Object key) {
+        ScopeSlot.beforeRead(this);
         V value = super.get(key);
         return value == null ? null : entries.trackReturned(value);
     }
 
     @Override
     public final V getOrDefault(Object key, V otherwise) {
+        ScopeSlot.beforeRead(this);
         return entries.trackReturned(super.getOrDefault(key, otherwise));
     }
 
     @Override
     public final void forEach(BiConsumer<? super K, ? super V> action) {
         Objects.requireNonNull(action);
+        ScopeSlot.beforeRead(this);
         entries.reportIfOrderUnsteady();
         super.forEach((key, value) -> action.accept(entries.trackReturned(key), entries.trackReturned(value)));
     }

@@ -13,21 +13,25 @@ record ElementIterator<E extends @Nullable Object>(ListIterator<E> under, Elemen
         implements ListIterator<E> {
     @Override
     public boolean hasNext() {
+        elements.beforeRead();
         return under.hasNext();
     }
 
     @Override
     public E next() {
+        elements.beforeRead();
         return elements.trackReturned(under.next());
     }
 
     @Override
     public boolean hasPrevious() {
+        elements.beforeRead();
         return under.hasPrevious();
     }
 
     @Override
     public E previous() {
+        elements.beforeRead();
         return elements.trackReturned(under.previous());
     }
 
@@ -58,6 +62,7 @@ record ElementIterator<E extends @Nullable Object>(ListIterator<E> under, Elemen
 
     @Override
     public void forEachRemaining(Consumer<? super E> action) {
+        elements.beforeRead();
         Objects.requireNonNull(action);
         under.forEachRemaining(element -> action.accept(elements.trackReturned(element)));
     }

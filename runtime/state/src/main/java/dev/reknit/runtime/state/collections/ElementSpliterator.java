@@ -16,6 +16,7 @@ record ElementSpliterator<E extends @Nullable Object>(Spliterator<E> under, Elem
         implements Spliterator<E> {
     @Override
     public boolean tryAdvance(Consumer<? super E> action) {
+        elements.beforeRead();
         Objects.requireNonNull(action);
         return under.tryAdvance(
                 elements.mayHoldUntracked() ? element -> action.accept(elements.trackReturned(element)) : action);
@@ -23,6 +24,7 @@ record ElementSpliterator<E extends @Nullable Object>(Spliterator<E> under, Elem
 
     @Override
     public void forEachRemaining(Consumer<? super E> action) {
+        elements.beforeRead();
         Objects.requireNonNull(action);
         under.forEachRemaining(
                 elements.mayHoldUntracked() ? element -> action.accept(elements.trackReturned(element)) : action);
@@ -30,6 +32,7 @@ record ElementSpliterator<E extends @Nullable Object>(Spliterator<E> under, Elem
 
     @Override
     public @Nullable Spliterator<E> trySplit() {
+        elements.beforeRead();
         if (elements.mayHoldUntracked()) {
             elements.trackAllReturned(source.toArray());
         }
@@ -39,11 +42,13 @@ record ElementSpliterator<E extends @Nullable Object>(Spliterator<E> under, Elem
 
     @Override
     public long estimateSize() {
+        elements.beforeRead();
         return under.estimateSize();
     }
 
     @Override
     public long getExactSizeIfKnown() {
+        elements.beforeRead();
         return under.getExactSizeIfKnown();
     }
 

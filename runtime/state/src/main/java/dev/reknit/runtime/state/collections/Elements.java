@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,11 @@ final class Elements extends SpliceSource {
     Elements(Marked collection, Elements from) {
         this.collection = collection;
         this.mayHoldUntracked = from.mayHoldUntracked;
+    }
+
+    /** The read barrier, for the iterators and views of the collection. */
+    void beforeRead() {
+        ScopeSlot.beforeRead(collection);
     }
 
     /** Notes an element that is about to be added. */

@@ -33,6 +33,7 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
 
     @Override
     public V getValue() {
+        chain.beforeRead();
         return chain.trackReturned(value);
     }
 
@@ -52,6 +53,7 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
 
     @Override
     public boolean equals(@Nullable Object other) {
+        chain.beforeRead();
         return other == this
                 || (other instanceof Map.Entry<?, ?> entry
                         && Objects.equals(key, entry.getKey())
@@ -60,11 +62,13 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
 
     @Override
     public int hashCode() {
+        chain.beforeRead();
         return Objects.hashCode(key) ^ Objects.hashCode(value);
     }
 
     @Override
     public String toString() {
+        chain.beforeRead();
         return key + "=" + value;
     }
 }

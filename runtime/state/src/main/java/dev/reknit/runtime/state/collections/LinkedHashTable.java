@@ -76,6 +76,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     @Override
     int size() {
+        beforeRead();
         return table.size();
     }
 
@@ -92,16 +93,19 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     @Nullable
     Link<K, V> find(@Nullable Object key) {
+        beforeRead();
         return table.get(key);
     }
 
     @Nullable
     Link<K, V> first() {
+        beforeRead();
         return head;
     }
 
     @Nullable
     Link<K, V> last() {
+        beforeRead();
         return tail;
     }
 
@@ -110,6 +114,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     void forEach(Consumer<? super Link<K, V>> action, boolean backwards) {
+        beforeRead();
         int expectedModCount = modCount;
         for (Link<K, V> each = backwards ? tail : head; each != null; each = backwards ? each.before : each.after) {
             action.accept(each);
@@ -118,6 +123,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     }
 
     <T extends @Nullable Object> Iterator<T> iterator(Function<Link<K, V>, T> of, boolean backwards) {
+        beforeRead();
         return new Links<>(of, backwards);
     }
 
@@ -456,11 +462,13 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
         @Override
         public boolean hasNext() {
+            beforeRead();
             return next != null;
         }
 
         @Override
         public T next() {
+            beforeRead();
             Link<K, V> link = next;
             checkUnchangedSince(expectedModCount);
             if (link == null) {

@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
 import dev.reknit.runtime.state.keys.KeyPlace;
@@ -272,6 +273,13 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     // ---- reads
 
+    /** The read barrier, for the iterators and views of the collection. */
+    final void beforeRead() {
+        if (ScopeSlot.mayBeInAtomicCall()) {
+            ScopeSlot.beforeRead(collection());
+        }
+    }
+
     /** Reports an unpredictable iteration order to a replayable call. Called before the map is iterated. */
     final void reportIfOrderUnsteady() {
         WrittenValues call = UndoLog.repeatable(); // Null unless recovery will replay the running call.
@@ -327,6 +335,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Copies or reports all keys before they are exposed. */
     final void trackReturnedKeys() {
+        beforeRead();
         reportIfOrderUnsteady();
         if (tracksReturned) {
             UndoLog log = UndoLog.current();
@@ -340,6 +349,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Copies or reports all values before they are exposed. */
     final void trackReturnedValues() {
+        beforeRead();
         reportIfOrderUnsteady();
         if (tracksReturned) {
             UndoLog log = UndoLog.current();
@@ -353,6 +363,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Copies or reports all keys and values before they are exposed. */
     final void trackReturnedEntries() {
+        beforeRead();
         reportIfOrderUnsteady();
         if (tracksReturned) {
             UndoLog log = UndoLog.current();

@@ -31,11 +31,13 @@ final class MapViews {
 
         @Override
         public int size() {
+            map.beforeRead();
             return keys.size();
         }
 
         @Override
         public boolean contains(@Nullable Object key) {
+            map.beforeRead();
             return keys.contains(key);
         }
 
@@ -51,13 +53,14 @@ final class MapViews {
 
         @Override
         public Iterator<K> iterator() {
+            map.beforeRead();
             return TrackedIterator.keys(map, keys.iterator());
         }
 
         @Override
         public Spliterator<K> spliterator() {
             map.trackReturnedKeys();
-            return new ShownSpliterator<>(keys.spliterator(), map::trackReturned);
+            return new ShownSpliterator<>(map.collection(), keys.spliterator(), map::trackReturned);
         }
 
         @Override
@@ -93,11 +96,13 @@ final class MapViews {
 
         @Override
         public int size() {
+            map.beforeRead();
             return values.size();
         }
 
         @Override
         public boolean contains(@Nullable Object value) {
+            map.beforeRead();
             return values.contains(value);
         }
 
@@ -108,13 +113,14 @@ final class MapViews {
 
         @Override
         public Iterator<V> iterator() {
+            map.beforeRead();
             return TrackedIterator.values(map, entries.iterator());
         }
 
         @Override
         public Spliterator<V> spliterator() {
             map.trackReturnedValues();
-            return new ShownSpliterator<>(values.spliterator(), map::trackReturned);
+            return new ShownSpliterator<>(map.collection(), values.spliterator(), map::trackReturned);
         }
 
         @Override
@@ -148,11 +154,13 @@ final class MapViews {
 
         @Override
         public int size() {
+            map.beforeRead();
             return entries.size();
         }
 
         @Override
         public boolean contains(@Nullable Object entry) {
+            map.beforeRead();
             return entries.contains(entry);
         }
 
@@ -168,18 +176,20 @@ final class MapViews {
 
         @Override
         public Iterator<Map.Entry<K, V>> iterator() {
+            map.beforeRead();
             return TrackedIterator.entries(map, entries.iterator());
         }
 
         @Override
         public Spliterator<Map.Entry<K, V>> spliterator() {
             map.trackReturnedEntries();
-            return new ShownSpliterator<>(entries.spliterator(), this::wrap);
+            return new ShownSpliterator<>(map.collection(), entries.spliterator(), this::wrap);
         }
 
         @Override
         public void forEach(Consumer<? super Map.Entry<K, V>> action) {
             Objects.requireNonNull(action);
+            map.beforeRead();
             map.reportIfOrderUnsteady();
             entries.forEach(each -> action.accept(wrap(each)));
         }

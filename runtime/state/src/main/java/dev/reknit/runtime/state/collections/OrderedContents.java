@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.keys.KeyPlace;
 import dev.reknit.runtime.state.keys.KeyedTable;
@@ -66,6 +67,11 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     final Marked collection() {
         return collection;
+    }
+
+    /** The read barrier, for the iterators and views of the collection. */
+    final void beforeRead() {
+        ScopeSlot.beforeRead(collection);
     }
 
     /**

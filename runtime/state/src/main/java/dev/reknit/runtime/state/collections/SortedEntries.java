@@ -28,23 +28,26 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
 
     @Override
     public int size() {
+        contents.beforeRead();
         return view.size();
     }
 
     @Override
     public boolean isEmpty() {
+        contents.beforeRead();
         return view.isEmpty();
     }
 
     @Override
     public boolean contains(Object entry) {
+        contents.beforeRead();
         return view.contains(entry);
     }
 
     @SuppressWarnings("unchecked")
     @Override
     public boolean remove(Object entry) {
-        if (!view.contains(entry)) {
+        if (!contains(entry)) {
             return false;
         }
         K key = (K) ((Map.Entry<?, ?>) entry).getKey();
@@ -57,6 +60,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
 
     @Override
     public Iterator<Map.Entry<K, V>> iterator() {
+        contents.beforeRead();
         return new Entries<>(contents, view.iterator());
     }
 
@@ -82,6 +86,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
 
         @Override
         public V getValue() {
+            contents.beforeRead();
             return contents.trackReturned(entry.getValue());
         }
 
@@ -97,16 +102,19 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
 
         @Override
         public boolean equals(@Nullable Object other) {
+            contents.beforeRead();
             return entry.equals(other);
         }
 
         @Override
         public int hashCode() {
+            contents.beforeRead();
             return entry.hashCode();
         }
 
         @Override
         public String toString() {
+            contents.beforeRead();
             return entry.toString();
         }
     }
@@ -123,11 +131,13 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
 
         @Override
         public boolean hasNext() {
+            contents.beforeRead();
             return entries.hasNext();
         }
 
         @Override
         public Map.Entry<K, V> next() {
+            contents.beforeRead();
             Map.Entry<K, V> next = entries.next();
             last = next;
             return new Entry<>(contents, next);
@@ -163,22 +173,26 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
 
         @Override
         public boolean tryAdvance(Consumer<? super Map.Entry<K, V>> action) {
+            contents.beforeRead();
             return entries.tryAdvance(wrapping(Objects.requireNonNull(action)));
         }
 
         @Override
         public void forEachRemaining(Consumer<? super Map.Entry<K, V>> action) {
+            contents.beforeRead();
             entries.forEachRemaining(wrapping(Objects.requireNonNull(action)));
         }
 
         @Override
         public @Nullable Spliterator<Map.Entry<K, V>> trySplit() {
+            contents.beforeRead();
             Spliterator<Map.Entry<K, V>> part = entries.trySplit();
             return part == null ? null : new Split<>(contents, part);
         }
 
         @Override
         public long estimateSize() {
+            contents.beforeRead();
             return entries.estimateSize();
         }
 

@@ -22,11 +22,13 @@ final class SortedKeyIterator<E> implements Iterator<E> {
 
     @Override
     public boolean hasNext() {
+        contents.beforeRead();
         return keys.hasNext();
     }
 
     @Override
     public E next() {
+        contents.beforeRead();
         E next = keys.next();
         last = next;
         removable = true;

@@ -100,11 +100,13 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     @Override
     public @Nullable E pollFirst() {
+        contents.beforeRead();
         return view.isEmpty() ? null : pollLogged(view.first(), /* first= */ true);
     }
 
     @Override
     public @Nullable E pollLast() {
+        contents.beforeRead();
         return view.isEmpty() ? null : pollLogged(view.last(), /* first= */ false);
     }
 
@@ -119,11 +121,13 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     @Override
     public Iterator<E> iterator() {
+        contents.beforeRead();
         return new SortedKeyIterator<>(contents, view.iterator());
     }
 
     @Override
     public Iterator<E> descendingIterator() {
+        contents.beforeRead();
         return new SortedKeyIterator<>(contents, view.descendingIterator());
     }
 
@@ -131,23 +135,27 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     @Override
     public int size() {
+        contents.beforeRead();
         return view.size();
     }
 
     @Override
     public boolean isEmpty() {
+        contents.beforeRead();
         return view.isEmpty();
     }
 
     @Override
     public boolean contains(Object element) {
+        contents.beforeRead();
         return view.contains(element);
     }
 
     @Override
     public Spliterator<E> spliterator() {
+        contents.beforeRead();
         contents.trackAllReturned(view);
-        return view.spliterator();
+        return new ShownSpliterator<>(contents.collection(), view.spliterator(), each -> each);
     }
 
     @Override
@@ -157,31 +165,37 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     @Override
     public E first() {
+        contents.beforeRead();
         return contents.trackReturned(view.first());
     }
 
     @Override
     public E last() {
+        contents.beforeRead();
         return contents.trackReturned(view.last());
     }
 
     @Override
     public @Nullable E lower(E element) {
+        contents.beforeRead();
         return contents.trackReturned(view.lower(element));
     }
 
     @Override
     public @Nullable E floor(E element) {
+        contents.beforeRead();
         return contents.trackReturned(view.floor(element));
     }
 
     @Override
     public @Nullable E ceiling(E element) {
+        contents.beforeRead();
         return contents.trackReturned(view.ceiling(element));
     }
 
     @Override
     public @Nullable E higher(E element) {
+        contents.beforeRead();
         return contents.trackReturned(view.higher(element));
     }
 

@@ -120,11 +120,13 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public Map.@Nullable Entry<K, V> pollFirstEntry() {
+        contents.beforeRead();
         return polled(view.firstEntry(), /* first= */ true);
     }
 
     @Override
     public Map.@Nullable Entry<K, V> pollLastEntry() {
+        contents.beforeRead();
         return polled(view.lastEntry(), /* first= */ false);
     }
 
@@ -144,21 +146,25 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public int size() {
+        contents.beforeRead();
         return view.size();
     }
 
     @Override
     public boolean isEmpty() {
+        contents.beforeRead();
         return view.isEmpty();
     }
 
     @Override
     public boolean containsKey(Object key) {
+        contents.beforeRead();
         return view.containsKey(key);
     }
 
     @Override
     public @Nullable V get(Object key) {
+        contents.beforeRead();
         return contents.trackReturned(view.get(key));
     }
 
@@ -169,61 +175,73 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public K firstKey() {
+        contents.beforeRead();
         return contents.trackReturned(view.firstKey());
     }
 
     @Override
     public K lastKey() {
+        contents.beforeRead();
         return contents.trackReturned(view.lastKey());
     }
 
     @Override
     public @Nullable K lowerKey(K key) {
+        contents.beforeRead();
         return contents.trackReturned(view.lowerKey(key));
     }
 
     @Override
     public @Nullable K floorKey(K key) {
+        contents.beforeRead();
         return contents.trackReturned(view.floorKey(key));
     }
 
     @Override
     public @Nullable K ceilingKey(K key) {
+        contents.beforeRead();
         return contents.trackReturned(view.ceilingKey(key));
     }
 
     @Override
     public @Nullable K higherKey(K key) {
+        contents.beforeRead();
         return contents.trackReturned(view.higherKey(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> firstEntry() {
+        contents.beforeRead();
         return contents.trackReturnedEntry(view.firstEntry());
     }
 
     @Override
     public Map.@Nullable Entry<K, V> lastEntry() {
+        contents.beforeRead();
         return contents.trackReturnedEntry(view.lastEntry());
     }
 
     @Override
     public Map.@Nullable Entry<K, V> lowerEntry(K key) {
+        contents.beforeRead();
         return contents.trackReturnedEntry(view.lowerEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> floorEntry(K key) {
+        contents.beforeRead();
         return contents.trackReturnedEntry(view.floorEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> ceilingEntry(K key) {
+        contents.beforeRead();
         return contents.trackReturnedEntry(view.ceilingEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> higherEntry(K key) {
+        contents.beforeRead();
         return contents.trackReturnedEntry(view.higherEntry(key));
     }
 

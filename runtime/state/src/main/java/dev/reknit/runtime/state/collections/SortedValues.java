@@ -27,11 +27,13 @@ final class SortedValues<K, V> extends AbstractCollection<V> implements TrackedC
 
     @Override
     public int size() {
+        contents.beforeRead();
         return view.size();
     }
 
     @Override
     public boolean contains(Object value) {
+        contents.beforeRead();
         return view.contains(value);
     }
 
@@ -58,7 +60,8 @@ final class SortedValues<K, V> extends AbstractCollection<V> implements TrackedC
 
     @Override
     public Spliterator<V> spliterator() {
+        contents.beforeRead();
         contents.trackAllReturned(view); // Copies untracked values for a rollback now, as the JDK's spliterator cannot.
-        return view.spliterator();
+        return new ShownSpliterator<>(contents.collection(), view.spliterator(), each -> each);
     }
 }

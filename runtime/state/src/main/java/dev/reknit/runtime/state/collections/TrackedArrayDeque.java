@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -57,38 +58,63 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     // ---- reading
 
     @Override
+    public int size() {
+        ScopeSlot.beforeRead(this);
+        return super.size();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
+        return super.isEmpty();
+    }
+
+    @Override
+    public boolean contains(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.contains(o);
+    }
+
+    @Override
     public E getFirst() {
+        ScopeSlot.beforeRead(this);
         return elements.trackReturned(super.getFirst());
     }
 
     @Override
     public E getLast() {
+        ScopeSlot.beforeRead(this);
         return elements.trackReturned(super.getLast());
     }
 
     @Override
     public @Nullable E peekFirst() {
+        ScopeSlot.beforeRead(this);
         return elements.<@Nullable E>trackReturned(super.peekFirst());
     }
 
     @Override
     public @Nullable E peekLast() {
+        ScopeSlot.beforeRead(this);
         return elements.<@Nullable E>trackReturned(super.peekLast());
     }
 
     @Override
     public void forEach(Consumer<? super E> action) {
+        ScopeSlot.beforeRead(this);
         trackAllElements();
         super.forEach(action);
     }
 
     @Override
     public Object[] toArray() {
+        ScopeSlot.beforeRead(this);
         return elements.trackAllReturned(super.toArray());
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
+        ScopeSlot.beforeRead(this);
         trackAllElements();
         return super.toArray(a);
     }
@@ -102,12 +128,14 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public Iterator<E> iterator() {
+        ScopeSlot.beforeRead(this);
         return new Cursor(super.iterator(), 0, /* step= */ 1);
     }
 
     @Override
     public Iterator<E> descendingIterator() {
-        return new Cursor(super.descendingIterator(), size() - 1, /* step= */ -1);
+        ScopeSlot.beforeRead(this);
+        return new Cursor(super.descendingIterator(), super.size() - 1, /* step= */ -1);
     }
 
     @Override
@@ -134,7 +162,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         UndoLog log = saveAddition(/* first= */ false);
         elements.noteAdded(element);
         super.addLast(element);
-        reportWrite(log, size() - 1, /* removed= */ 0, /* added= */ 1);
+        reportWrite(log, super.size() - 1, /* removed= */ 0, /* added= */ 1);
     }
 
     private @Nullable UndoLog saveAddition(boolean first) {
@@ -143,7 +171,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         if (log != null && Births.logs(this, log)) {
             log.begin(1, 2);
             log.put(this);
-            log.put((long) size());
+            log.put((long) super.size());
             log.put(first ? 1L : 0L);
             log.end(ArrayDequeUndo.ADDED);
         }
@@ -152,6 +180,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public @Nullable E pollFirst() {
+        ScopeSlot.beforeRead(this);
         E first = elements.<@Nullable E>trackReturned(super.peekFirst());
         if (first == null) {
             return null;
@@ -164,13 +193,14 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public @Nullable E pollLast() {
+        ScopeSlot.beforeRead(this);
         E last = elements.<@Nullable E>trackReturned(super.peekLast());
         if (last == null) {
             return null;
         }
-        UndoLog log = saveRemoval(size() - 1, last);
+        UndoLog log = saveRemoval(super.size() - 1, last);
         super.pollLast();
-        reportWrite(log, size(), /* removed= */ 1, /* added= */ 0);
+        reportWrite(log, super.size(), /* removed= */ 1, /* added= */ 0);
         return last;
     }
 
@@ -181,7 +211,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
             log.begin(2, 2);
             log.put(this);
             log.put(element);
-            log.put((long) size());
+            log.put((long) super.size());
             log.put((long) index);
             log.end(ArrayDequeUndo.REMOVED);
         }
@@ -192,12 +222,14 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public boolean removeFirstOccurrence(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
         return o != null && removeNext(o, super.iterator(), 0, /* step= */ 1);
     }
 
     @Override
     public boolean removeLastOccurrence(@Nullable Object o) {
-        return o != null && removeNext(o, super.descendingIterator(), size() - 1, /* step= */ -1);
+        ScopeSlot.beforeRead(this);
+        return o != null && removeNext(o, super.descendingIterator(), super.size() - 1, /* step= */ -1);
     }
 
     private boolean removeNext(Object o, Iterator<E> each, int index, int step) {
@@ -257,7 +289,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         changes++;
         trackAllElements();
         UndoLog log = UndoLog.current(this);
-        if (log != null && !isEmpty() && Births.logs(this, log)) {
+        if (log != null && !super.isEmpty() && Births.logs(this, log)) {
             log.begin(2, 0);
             log.put(this);
             log.put(super.toArray());
@@ -305,6 +337,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public TrackedArrayDeque<E> clone() {
+        ScopeSlot.beforeRead(this);
         TrackedArrayDeque<E> copy = (TrackedArrayDeque<E>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();
@@ -343,11 +376,13 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
         @Override
         public boolean hasNext() {
+            elements.beforeRead();
             return under.hasNext();
         }
 
         @Override
         public E next() {
+            elements.beforeRead();
             E next = elements.trackReturned(under.next());
             last = next;
             index += step;
@@ -374,6 +409,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
         @Override
         public void forEachRemaining(Consumer<? super E> action) {
+            elements.beforeRead();
             Objects.requireNonNull(action);
             trackAllElements();
             last = null;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -71,7 +72,44 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     // ---- reading
 
     @Override
+    public int size() {
+        ScopeSlot.beforeRead(this);
+        return super.size();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
+        return super.isEmpty();
+    }
+
+    @Override
+    public int indexOf(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.indexOf(o);
+    }
+
+    @Override
+    public int lastIndexOf(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.lastIndexOf(o);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.equals(o);
+    }
+
+    @Override
+    public int hashCode() {
+        ScopeSlot.beforeRead(this);
+        return super.hashCode();
+    }
+
+    @Override
     public E get(int index) {
+        ScopeSlot.beforeRead(this);
         return elements.trackReturned(super.get(index));
     }
 
@@ -95,17 +133,20 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public void forEach(Consumer<? super E> action) {
+        ScopeSlot.beforeRead(this);
         trackAllElements();
         super.forEach(action);
     }
 
     @Override
     public @Nullable Object[] toArray() {
+        ScopeSlot.beforeRead(this);
         return elements.trackAllReturned(super.toArray());
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
+        ScopeSlot.beforeRead(this);
         trackAllElements();
         return super.toArray(a);
     }
@@ -119,16 +160,19 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public Iterator<E> iterator() {
+        ScopeSlot.beforeRead(this);
         return new ElementIterator<>(super.listIterator(), elements);
     }
 
     @Override
     public ListIterator<E> listIterator() {
+        ScopeSlot.beforeRead(this);
         return new ElementIterator<>(super.listIterator(), elements);
     }
 
     @Override
     public ListIterator<E> listIterator(int index) {
+        ScopeSlot.beforeRead(this);
         return new ElementIterator<>(super.listIterator(index), elements);
     }
 
@@ -139,6 +183,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public List<E> subList(int fromIndex, int toIndex) {
+        ScopeSlot.beforeRead(this);
         return new TrackedSubList<>(this, /* parent= */ null, plainSubList(fromIndex, toIndex), fromIndex);
     }
 
@@ -163,6 +208,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public E set(int index, E element) {
+        ScopeSlot.beforeRead(this);
         elements.trackReturned(super.get(index));
         UndoLog log = saveElement(index);
         elements.noteAdded(element);
@@ -174,14 +220,14 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     /** Returns an element without copying it; null if the list has become shorter. */
     @Nullable
     Object stored(int index) {
-        return index < size() ? super.get(index) : null;
+        return index < super.size() ? super.get(index) : null;
     }
 
     /** Logs an element before it is replaced. Returns the log to pass to {@link #reportWrite} afterwards. */
     @Nullable
     UndoLog saveElement(int index) {
         UndoLog log = UndoLog.current(this);
-        if (log != null && index < size() && Births.logs(this, log)) {
+        if (log != null && index < super.size() && Births.logs(this, log)) {
             log.begin(2, 1);
             log.put(this);
             log.put(super.get(index));
@@ -193,10 +239,10 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public boolean add(E element) {
-        UndoLog log = saveInsertion(size(), ArrayListUndo.ADDED);
+        UndoLog log = saveAppend(ArrayListUndo.ADDED);
         elements.noteAdded(element);
         super.add(element);
-        reportWrite(log, size() - 1, /* removed= */ 0, /* added= */ 1);
+        reportWrite(log, super.size() - 1, /* removed= */ 0, /* added= */ 1);
         return true;
     }
 
@@ -220,6 +266,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public E remove(int index) {
+        ScopeSlot.beforeRead(this);
         E old = elements.trackReturned(super.get(index));
         UndoLog log = UndoLog.current(this);
         if (log != null && Births.logs(this, log)) {
@@ -227,7 +274,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
             log.put(this);
             log.put(old);
             log.put((long) index);
-            log.put((long) size());
+            log.put((long) super.size());
             log.endChange(ArrayListUndo.REMOVED);
         }
         super.remove(index);
@@ -259,17 +306,17 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public boolean addAll(Collection<? extends E> c) {
         @Nullable Object[] added = c.toArray();
-        UndoLog log = saveInsertion(size(), ArrayListUndo.SPLICED);
+        UndoLog log = saveAppend(ArrayListUndo.SPLICED);
         elements.noteAdded(added);
         super.addAll(new HandedArray<E>(added));
-        reportWrite(log, size() - added.length, /* removed= */ 0, /* added= */ added.length);
+        reportWrite(log, super.size() - added.length, /* removed= */ 0, /* added= */ added.length);
         return added.length > 0;
     }
 
     @Override
     public boolean addAll(int index, Collection<? extends E> c) {
         if (index < 0 || index > size()) {
-            throw new IndexOutOfBoundsException("Index: " + index + ", Size: " + size());
+            throw new IndexOutOfBoundsException("Index: " + index + ", Size: " + super.size());
         }
         @Nullable Object[] added = c.toArray();
         UndoLog log = saveInsertion(index, ArrayListUndo.SPLICED);
@@ -288,7 +335,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public void clear() {
-        UndoLog log = saveRange(0, size());
+        UndoLog log = saveAll();
         super.clear();
         reportWrite(log);
     }
@@ -296,7 +343,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public boolean removeAll(Collection<?> c) {
         Objects.requireNonNull(c);
-        UndoLog log = saveRange(0, size());
+        UndoLog log = saveAll();
         try {
             return super.removeAll(c);
         } finally {
@@ -307,7 +354,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public boolean retainAll(Collection<?> c) {
         Objects.requireNonNull(c);
-        UndoLog log = saveRange(0, size());
+        UndoLog log = saveAll();
         try {
             return super.retainAll(c);
         } finally {
@@ -318,7 +365,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
         trackAllElements();
-        UndoLog log = saveRange(0, size());
+        UndoLog log = saveAll();
         try {
             return super.removeIf(filter);
         } finally {
@@ -330,7 +377,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     public void replaceAll(UnaryOperator<E> operator) {
         Objects.requireNonNull(operator);
         trackAllElements();
-        UndoLog log = saveRange(0, size());
+        UndoLog log = saveAll();
         try {
             super.replaceAll(element -> given(operator.apply(element)));
         } finally {
@@ -347,12 +394,25 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public void sort(@Nullable Comparator<? super E> c) {
         trackAllElements();
-        UndoLog log = saveRange(0, size());
+        UndoLog log = saveAll();
         try {
             super.sort(c);
         } finally {
             reportWrite(log);
         }
+    }
+
+    /** Reads the size only after the write barrier, which may wait for another call. */
+    private @Nullable UndoLog saveAppend(Undo kind) {
+        UndoLog log = UndoLog.current(this);
+        if (log != null) {
+            logSplice(super.size(), Elements.NONE, kind, log);
+        }
+        return log;
+    }
+
+    private @Nullable UndoLog saveAll() {
+        return UndoLog.current(this) == null ? null : saveRange(0, super.size());
     }
 
     private @Nullable UndoLog saveInsertion(int index, Undo kind) {
@@ -383,7 +443,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
             log.put(this);
             log.put(before);
             log.put((long) from);
-            log.put((long) size());
+            log.put((long) super.size());
             log.endChange(kind);
         }
     }
@@ -428,6 +488,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public Object clone() {
+        ScopeSlot.beforeRead(this);
         TrackedArrayList<?> copy = (TrackedArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();
@@ -447,7 +508,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
      * are already undone, so the range has grown or shrunk by as much as the list has.
      */
     void restoreEntry(int from, @Nullable Object[] before, int oldSize) {
-        int rangeLength = before.length + size() - oldSize;
+        int rangeLength = before.length + super.size() - oldSize;
         if (rangeLength != before.length) {
             super.removeRange(from, from + rangeLength);
             super.addAll(from, new HandedArray<E>(before));

@@ -3,11 +3,13 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,102 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     @Override
+    public boolean get(int bitIndex) {
+        ScopeSlot.beforeRead(this);
+        return super.get(bitIndex);
+    }
+
+    @Override
+    public BitSet get(int fromIndex, int toIndex) {
+        ScopeSlot.beforeRead(this);
+        return super.get(fromIndex, toIndex);
+    }
+
+    @Override
+    public int nextSetBit(int fromIndex) {
+        ScopeSlot.beforeRead(this);
+        return super.nextSetBit(fromIndex);
+    }
+
+    @Override
+    public int nextClearBit(int fromIndex) {
+        ScopeSlot.beforeRead(this);
+        return super.nextClearBit(fromIndex);
+    }
+
+    @Override
+    public int previousSetBit(int fromIndex) {
+        ScopeSlot.beforeRead(this);
+        return super.previousSetBit(fromIndex);
+    }
+
+    @Override
+    public int previousClearBit(int fromIndex) {
+        ScopeSlot.beforeRead(this);
+        return super.previousClearBit(fromIndex);
+    }
+
+    @Override
+    public int length() {
+        ScopeSlot.beforeRead(this);
+        return super.length();
+    }
+
+    @Override
+    public int cardinality() {
+        ScopeSlot.beforeRead(this);
+        return super.cardinality();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
+        return super.isEmpty();
+    }
+
+    @Override
+    public boolean intersects(BitSet set) {
+        ScopeSlot.beforeRead(this);
+        return super.intersects(set);
+    }
+
+    @Override
+    public byte[] toByteArray() {
+        ScopeSlot.beforeRead(this);
+        return super.toByteArray();
+    }
+
+    @Override
+    public long[] toLongArray() {
+        ScopeSlot.beforeRead(this);
+        return super.toLongArray();
+    }
+
+    @Override
+    public IntStream stream() {
+        ScopeSlot.beforeRead(this);
+        return super.stream();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.equals(o);
+    }
+
+    @Override
+    public int hashCode() {
+        ScopeSlot.beforeRead(this);
+        return super.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        ScopeSlot.beforeRead(this);
+        return super.toString();
+    }
+
+    @Override
     public void set(int bitIndex) {
         UndoLog log = save(bitIndex);
         super.set(bitIndex);
@@ -71,7 +169,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
             log.begin(1, 2);
             log.put(this);
             log.put((long) bitIndex);
-            log.put(get(bitIndex) ? 1L : 0L);
+            log.put(super.get(bitIndex) ? 1L : 0L);
             log.endChange(BIT);
         }
         return log;
@@ -103,13 +201,13 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         if (log == null || fromIndex < 0 || toIndex <= fromIndex) {
             return log;
         }
-        if (toIndex - fromIndex >= length() >> 5) { // At least 1/32 of the set.
+        if (toIndex - fromIndex >= super.length() >> 5) { // At least 1/32 of the set.
             return saveAll(log);
         }
         if (Births.logs(this, log)) {
             log.begin(2, 2);
             log.put(this);
-            log.put(get(fromIndex, toIndex));
+            log.put(super.get(fromIndex, toIndex));
             log.put((long) fromIndex);
             log.put((long) toIndex);
             log.endChange(RANGE);
@@ -192,13 +290,13 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     /** Returns the length of {@link #toLongArray}. */
     int wordCount() {
-        return Integer.divideUnsigned(length() + Long.SIZE - 1, Long.SIZE); // The sum may overflow.
+        return Integer.divideUnsigned(super.length() + Long.SIZE - 1, Long.SIZE); // The sum may overflow.
     }
 
     long word(int index) {
         long word = 0;
         for (int bit = 0; bit < Long.SIZE; bit++) {
-            word |= (get(index * Long.SIZE + bit) ? 1L : 0L) << bit;
+            word |= (super.get(index * Long.SIZE + bit) ? 1L : 0L) << bit;
         }
         return word;
     }
@@ -228,6 +326,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public Object clone() {
+        ScopeSlot.beforeRead(this);
         TrackedBitSet copy = (TrackedBitSet) super.clone();
         copy.splices = new SpliceSource();
         copy.mark = UndoLog.initialMark();

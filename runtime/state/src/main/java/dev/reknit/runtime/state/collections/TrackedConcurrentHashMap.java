@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -220,6 +221,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> mapping) {
+        ScopeSlot.beforeRead(this);
         Objects.requireNonNull(mapping);
         entries.noteKey(key);
         V known = super.get(key);
@@ -277,6 +279,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
+        ScopeSlot.beforeRead(this);
         Objects.requireNonNull(function);
         entries.reportIfOrderUnsteady();
         for (Map.Entry<K, V> each : super.entrySet()) {
@@ -292,6 +295,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     /** Removes the entries that match, unless their values have changed since the test. */
     boolean removeIf(BiPredicate<K, V> test) {
+        ScopeSlot.beforeRead(this);
         entries.reportIfOrderUnsteady();
         boolean removed = false;
         for (Map.Entry<K, V> each : super.entrySet()) {
@@ -344,6 +348,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public KeySetView<K, V> keySet() {
+        ScopeSlot.beforeKeySetView(this);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.trackReturnedKeys();
@@ -359,6 +364,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public KeySetView<K, V> keySet(V mappedValue) {
+        ScopeSlot.beforeKeySetView(this);
         entries.noteValue(null, mappedValue);
         // The view will add keys that this map never sees. Assume that they are untracked, as an array is.
         entries.noteKey(new Object[0]);

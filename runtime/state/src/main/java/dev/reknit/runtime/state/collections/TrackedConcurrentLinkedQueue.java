@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -68,31 +69,37 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
         return deque.isEmpty();
     }
 
     @Override
     public int size() {
+        ScopeSlot.beforeRead(this);
         return deque.size();
     }
 
     @Override
     public boolean contains(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
         return o != null && deque.contains(o);
     }
 
     @Override
     public @Nullable E peek() {
+        ScopeSlot.beforeRead(this);
         return elements.<@Nullable E>trackReturned(deque.peekFirst());
     }
 
     @Override
     public Object[] toArray() {
+        ScopeSlot.beforeRead(this);
         return elements.trackAllReturned(deque.toArray());
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
+        ScopeSlot.beforeRead(this);
         T[] all = deque.toArray(a);
         elements.trackAllReturned(all);
         return all;
@@ -100,22 +107,26 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public String toString() {
+        ScopeSlot.beforeRead(this);
         return deque.toString();
     }
 
     @Override
     public void forEach(Consumer<? super E> action) {
+        ScopeSlot.beforeRead(this);
         Objects.requireNonNull(action);
         deque.forEach(element -> action.accept(elements.trackReturned(element)));
     }
 
     @Override
     public Spliterator<E> spliterator() {
+        ScopeSlot.beforeRead(this);
         return new ElementSpliterator<>(deque.spliterator(), elements, this);
     }
 
     @Override
     public Iterator<E> iterator() {
+        ScopeSlot.beforeRead(this);
         Iterator<E> dequeIterator = deque.iterator();
         return new Iterator<>() {
             private @Nullable E last;
@@ -123,11 +134,13 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
             @Override
             public boolean hasNext() {
+                elements.beforeRead();
                 return dequeIterator.hasNext();
             }
 
             @Override
             public E next() {
+                elements.beforeRead();
                 E next = elements.trackReturned(dequeIterator.next());
                 last = next;
                 index++;

@@ -80,7 +80,74 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     // ---- reading
 
     @Override
+    public int size() {
+        elements.beforeRead();
+        return super.size();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        elements.beforeRead();
+        return super.isEmpty();
+    }
+
+    @Override
+    public boolean contains(@Nullable Object o) {
+        elements.beforeRead();
+        return super.contains(o);
+    }
+
+    @Override
+    public boolean containsAll(Collection<?> c) {
+        elements.beforeRead();
+        return super.containsAll(c);
+    }
+
+    @Override
+    public int indexOf(@Nullable Object o) {
+        elements.beforeRead();
+        return super.indexOf(o);
+    }
+
+    @Override
+    public int lastIndexOf(@Nullable Object o) {
+        elements.beforeRead();
+        return super.lastIndexOf(o);
+    }
+
+    @Override
+    public int indexOf(E element, int from) {
+        elements.beforeRead();
+        return super.indexOf(element, from);
+    }
+
+    @Override
+    public int lastIndexOf(E element, int from) {
+        elements.beforeRead();
+        return super.lastIndexOf(element, from);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object o) {
+        elements.beforeRead();
+        return super.equals(o);
+    }
+
+    @Override
+    public int hashCode() {
+        elements.beforeRead();
+        return super.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        elements.beforeRead();
+        return super.toString();
+    }
+
+    @Override
     public E get(int index) {
+        elements.beforeRead();
         return elements.trackReturned(super.get(index));
     }
 
@@ -106,17 +173,20 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public void forEach(Consumer<? super E> action) {
+        elements.beforeRead();
         Objects.requireNonNull(action);
         super.forEach(element -> action.accept(elements.trackReturned(element)));
     }
 
     @Override
     public @Nullable Object[] toArray() {
+        elements.beforeRead();
         return elements.trackAllReturned(super.toArray());
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
+        elements.beforeRead();
         trackAllElements();
         return super.toArray(a);
     }
@@ -135,21 +205,25 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public ListIterator<E> listIterator() {
+        elements.beforeRead();
         return new ElementIterator<>(super.listIterator(), elements);
     }
 
     @Override
     public ListIterator<E> listIterator(int index) {
+        elements.beforeRead();
         return new ElementIterator<>(super.listIterator(index), elements);
     }
 
     @Override
     public Spliterator<E> spliterator() {
+        elements.beforeRead();
         return new ElementSpliterator<>(super.spliterator(), elements, this);
     }
 
     @Override
     public List<E> subList(int fromIndex, int toIndex) {
+        elements.beforeRead();
         return new TrackedCopyOnWriteSubList<>(this, super.subList(fromIndex, toIndex), fromIndex);
     }
 
@@ -427,6 +501,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public Object clone() {
+        elements.beforeRead();
         TrackedCopyOnWriteArrayList<?> copy = (TrackedCopyOnWriteArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -52,56 +53,67 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
 
     @Override
     public int size() {
+        ScopeSlot.beforeRead(this);
         return list.size();
     }
 
     @Override
     public boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
         return list.isEmpty();
     }
 
     @Override
     public boolean contains(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
         return list.contains(o);
     }
 
     @Override
     public boolean containsAll(Collection<?> c) {
+        ScopeSlot.beforeRead(this);
         return list.containsAll(c);
     }
 
     @Override
     public @Nullable Object[] toArray() {
+        ScopeSlot.beforeRead(this);
         return list.toArray();
     }
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
+        ScopeSlot.beforeRead(this);
         return list.toArray(a);
     }
 
     @Override
     public Iterator<E> iterator() {
+        ScopeSlot.beforeRead(this);
         return list.iterator();
     }
 
     @Override
     public Spliterator<E> spliterator() {
+        ScopeSlot.beforeRead(this);
         return Spliterators.spliterator(list.toArray(), Spliterator.IMMUTABLE | Spliterator.DISTINCT);
     }
 
     @Override
     public void forEach(Consumer<? super E> action) {
+        ScopeSlot.beforeRead(this);
         list.forEach(action);
     }
 
     @Override
     public boolean add(E e) {
+        ScopeSlot.beforeRead(this);
         return reportWrite(list.addIfAbsent(e));
     }
 
     @Override
     public boolean addAll(Collection<? extends E> c) {
+        ScopeSlot.beforeRead(this);
         return reportWrite(list.addAllAbsent(c) > 0);
     }
 

@@ -38,11 +38,13 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubLis
 
     @Override
     public boolean containsAll(Collection<?> c) {
+        elements().beforeRead();
         return under.containsAll(c);
     }
 
     @Override
     public String toString() {
+        elements().beforeRead();
         return under.toString();
     }
 
@@ -55,16 +57,19 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends SubLis
 
     @Override
     public E set(int index, E element) {
+        elements().beforeRead();
         return under.set(index, element);
     }
 
     @Override
     public boolean add(E element) {
+        elements().beforeRead();
         return under.add(element);
     }
 
     @Override
     public boolean remove(@Nullable Object o) {
+        elements().beforeRead();
         return under.remove(o);
     }
 

@@ -23,6 +23,7 @@ final class TrackedEntry<K extends @Nullable Object, V extends @Nullable Object>
 
     @Override
     public V getValue() {
+        map.beforeRead();
         return map.trackReturned(entry.getValue());
     }
 
@@ -33,16 +34,19 @@ final class TrackedEntry<K extends @Nullable Object, V extends @Nullable Object>
 
     @Override
     public boolean equals(@Nullable Object other) {
+        map.beforeRead();
         return other == this || entry.equals(other);
     }
 
     @Override
     public int hashCode() {
+        map.beforeRead();
         return entry.hashCode();
     }
 
     @Override
     public String toString() {
+        map.beforeRead();
         return entry.toString();
     }
 }

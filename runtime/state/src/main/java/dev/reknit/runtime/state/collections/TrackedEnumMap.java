@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -56,7 +57,38 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     }
 
     @Override
+    public int size() {
+        ScopeSlot.beforeRead(this);
+        return super.size();
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+        ScopeSlot.beforeRead(this);
+        return super.containsKey(key);
+    }
+
+    @Override
+    public boolean containsValue(@Nullable Object value) {
+        ScopeSlot.beforeRead(this);
+        return super.containsValue(value);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.equals(o);
+    }
+
+    @Override
+    public int hashCode() {
+        ScopeSlot.beforeRead(this);
+        return super.hashCode();
+    }
+
+    @Override
     public @Nullable V get(@Nullable Object key) {
+        ScopeSlot.beforeRead(this);
         V value = super.get(key);
         return value == null ? null : entries.trackReturned(value);
     }
@@ -85,9 +117,9 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
-        int before = size();
+        int before = super.size();
         V removed = super.remove(key);
-        if (size() != before) {
+        if (super.size() != before) {
             entries.reportWrite(key, log);
         }
         return removed;
@@ -120,6 +152,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public TrackedEnumMap<K, V> clone() {
+        ScopeSlot.beforeRead(this);
         TrackedEnumMap<K, V> copy = (TrackedEnumMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.initialMark();

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.keys.TableLog;
@@ -88,13 +89,39 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     // ---- reading
 
     @Override
+    public int size() {
+        ScopeSlot.beforeRead(this);
+        return super.size();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
+        return super.isEmpty();
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+        ScopeSlot.beforeRead(this);
+        return super.containsKey(key);
+    }
+
+    @Override
+    public boolean containsValue(@Nullable Object value) {
+        ScopeSlot.beforeRead(this);
+        return super.containsValue(value);
+    }
+
+    @Override
     public @Nullable V get(@Nullable Object key) {
+        ScopeSlot.beforeRead(this);
         V value = super.get(key);
         return value == null ? null : entries.trackReturned(value);
     }
 
     @Override
     public V getOrDefault(@Nullable Object key, V otherwise) {
+        ScopeSlot.beforeRead(this);
         return entries.trackReturned(super.getOrDefault(key, otherwise));
     }
 
@@ -113,23 +140,23 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null) {
             entries.saveValue(key, log);
         }
-        int sizeBefore = size();
+        int sizeBefore = super.size();
         V old = super.put(key, value);
-        entries.reportAdded(key, sizeBefore, size(), log);
+        entries.reportAdded(key, sizeBefore, super.size(), log);
         return old;
     }
 
     @Override
     public void putAll(Map<? extends K, ? extends V> from) {
         UndoLog log = UndoLog.current(this);
-        int sizeBefore = size();
+        int sizeBefore = super.size();
         entries.notePutAll(from.size());
         super.putAll(PutAllSource.logged(entries, from, log)); // The source takes the steps for each key.
-        if (size() > sizeBefore) {
-            entries.noteInsertion(size()); // Follows the length of the table.
+        if (super.size() > sizeBefore) {
+            entries.noteInsertion(super.size()); // Follows the length of the table.
         }
         // A resize moves all entries, so a concurrent checkpoint may have missed any of them.
-        if (entries.mayHaveGrown(sizeBefore, size())) {
+        if (entries.mayHaveGrown(sizeBefore, super.size())) {
             entries.reportBulkWrite(log);
         }
     }
@@ -141,10 +168,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log);
         }
-        int sizeBefore = size();
+        int sizeBefore = super.size();
         V present = super.putIfAbsent(key, value);
         if (present == null) {
-            entries.reportAdded(key, sizeBefore, size(), log);
+            entries.reportAdded(key, sizeBefore, super.size(), log);
         }
         return entries.trackReturned(present);
     }
@@ -155,9 +182,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
-        int sizeBefore = size();
+        int sizeBefore = super.size();
         V removed = super.remove(key);
-        if (removed != null || size() != sizeBefore) {
+        if (removed != null || super.size() != sizeBefore) {
             entries.reportWrite(key, log);
         }
         return removed;
@@ -220,6 +247,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public V computeIfAbsent(K key, Function<? super K, ? extends V> mapping) {
+        ScopeSlot.beforeRead(this);
         Objects.requireNonNull(mapping);
         V present = super.get(key);
         if (present != null) {
@@ -230,13 +258,13 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null) {
             entries.saveValue(key, log);
         }
-        int sizeBefore = size();
+        int sizeBefore = super.size();
         V value = super.computeIfAbsent(key, mapping);
         if (value != null && log != null && entries.mutableKeys != null) {
             TableLog.changed(entries.mutableKeys, key, value, log);
         }
         resizeIfPending(key, sizeBefore);
-        entries.reportAdded(key, sizeBefore, size(), log);
+        entries.reportAdded(key, sizeBefore, super.size(), log);
         entries.noteValue(key, value);
         return entries.trackReturned(value);
     }
@@ -244,9 +272,9 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
         UndoLog log = UndoLog.current(this);
-        int sizeBefore = size();
+        int sizeBefore = super.size();
         V value = super.computeIfPresent(key, log == null ? remapping : withLogging(remapping, key, log));
-        if (value != null || size() != sizeBefore) {
+        if (value != null || super.size() != sizeBefore) {
             entries.reportWrite(key, log);
         }
         entries.noteValue(key, value);
@@ -257,10 +285,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> remapping) {
         entries.noteKey(key);
         UndoLog log = UndoLog.current(this);
-        int sizeBefore = size();
+        int sizeBefore = super.size();
         V value = super.compute(key, log == null ? remapping : withLogging(remapping, key, log));
         resizeIfPending(key, sizeBefore);
-        entries.reportAdded(key, sizeBefore, size(), log);
+        entries.reportAdded(key, sizeBefore, super.size(), log);
         entries.noteValue(key, value);
         return value;
     }
@@ -272,10 +300,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.get(key) == null) {
             entries.saveValue(key, log); // The function is not called for such a key, and so cannot log it.
         }
-        int sizeBefore = size();
+        int sizeBefore = super.size();
         V merged = super.merge(key, value, log == null ? remapping : withLogging(remapping, key, log));
         resizeIfPending(key, sizeBefore);
-        entries.reportAdded(key, sizeBefore, size(), log);
+        entries.reportAdded(key, sizeBefore, super.size(), log);
         entries.noteValue(key, merged);
         return merged;
     }
@@ -284,7 +312,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
      * Performs a resize that the JDK would defer to the next change, so that the table matches one loaded from a store.
      */
     private void resizeIfPending(K key, int sizeBefore) {
-        if (entries.isResizePending(sizeBefore, size())) {
+        if (entries.isResizePending(sizeBefore, super.size())) {
             V unused = super.compute(key, (same, value) -> value); // Keeps the value, but resizes first.
         }
     }
@@ -351,6 +379,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     @Override
     @SuppressWarnings("unchecked") // A clone is of the same class.
     public TrackedHashMap<K, V> clone() {
+        ScopeSlot.beforeRead(this);
         TrackedHashMap<K, V> copy = (TrackedHashMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.initialMark();

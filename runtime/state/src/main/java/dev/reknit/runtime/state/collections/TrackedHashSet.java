@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -62,16 +63,34 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     }
 
     @Override
+    public int size() {
+        ScopeSlot.beforeRead(this);
+        return super.size();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
+        return super.isEmpty();
+    }
+
+    @Override
+    public boolean contains(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.contains(o);
+    }
+
+    @Override
     public boolean add(E element) {
         entries.noteKey(element);
         UndoLog log = UndoLog.current(this);
         if (log != null && !super.contains(element)) {
             entries.saveValue(element, log);
         }
-        int before = size();
+        int before = super.size();
         boolean added = super.add(element);
         if (added) {
-            entries.reportAdded(element, before, size(), log);
+            entries.reportAdded(element, before, super.size(), log);
         }
         return added;
     }
@@ -101,13 +120,14 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public Iterator<E> iterator() {
+        ScopeSlot.beforeRead(this);
         return TrackedIterator.keys(entries, super.iterator());
     }
 
     @Override
     public Spliterator<E> spliterator() {
         entries.trackReturnedKeys();
-        return new ShownSpliterator<>(super.spliterator(), entries::trackReturned);
+        return new ShownSpliterator<>(this, super.spliterator(), entries::trackReturned);
     }
 
     @Override
@@ -125,6 +145,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     @Override
     @SuppressWarnings("unchecked") // A clone is of the same class.
     public TrackedHashSet<E> clone() {
+        ScopeSlot.beforeRead(this);
         TrackedHashSet<E> copy = (TrackedHashSet<E>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.initialMark();

@@ -70,11 +70,13 @@ abstract class TrackedIterator<S extends @Nullable Object, T extends @Nullable O
 
     @Override
     public boolean hasNext() {
+        map.beforeRead();
         return real.hasNext();
     }
 
     @Override
     public T next() {
+        map.beforeRead();
         S next = real.next();
         last = next;
         removable = true;

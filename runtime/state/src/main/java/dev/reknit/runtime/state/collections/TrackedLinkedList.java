@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -55,6 +56,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public int size() {
+        ScopeSlot.beforeRead(this);
         return nodes.size();
     }
 
@@ -103,6 +105,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public int indexOf(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
         int index = 0;
         for (LinkedNodes.Node<E> each = nodes.first(); each != nodes.end(); each = each.next()) {
             if (Objects.equals(o, each.item)) {
@@ -137,6 +140,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public boolean removeFirstOccurrence(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
         for (LinkedNodes.Node<E> each = nodes.first(); each != nodes.end(); each = each.next()) {
             if (Objects.equals(o, each.item)) {
                 take(each);
@@ -148,6 +152,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public boolean removeLastOccurrence(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
         for (LinkedNodes.Node<E> each = nodes.last(); each != nodes.end(); each = each.previous()) {
             if (Objects.equals(o, each.item)) {
                 take(each);
@@ -169,11 +174,13 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public E getFirst() {
+        ScopeSlot.beforeRead(this);
         return elements.trackReturned(present(nodes.first()).item);
     }
 
     @Override
     public E getLast() {
+        ScopeSlot.beforeRead(this);
         return elements.trackReturned(present(nodes.last()).item);
     }
 
@@ -189,11 +196,13 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public @Nullable E peekFirst() {
+        ScopeSlot.beforeRead(this);
         return elements.<@Nullable E>trackReturned(nodes.first().item); // The sentinel's null if the list is empty.
     }
 
     @Override
     public @Nullable E peekLast() {
+        ScopeSlot.beforeRead(this);
         return elements.<@Nullable E>trackReturned(nodes.last().item);
     }
 
@@ -226,6 +235,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public void addFirst(E e) {
+        ScopeSlot.beforeRead(this);
         insert(nodes.first(), e);
     }
 
@@ -246,11 +256,13 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public E removeFirst() {
+        ScopeSlot.beforeRead(this);
         return take(present(nodes.first()));
     }
 
     @Override
     public E removeLast() {
+        ScopeSlot.beforeRead(this);
         return take(present(nodes.last()));
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -131,21 +132,25 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     @Override
     public int size() {
+        ScopeSlot.beforeRead(this);
         return heap.size();
     }
 
     @Override
     public @Nullable E peek() {
+        ScopeSlot.beforeRead(this);
         return heap.size() == 0 ? null : elements.trackReturned(heap.get(0));
     }
 
     @Override
     public boolean contains(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
         return heap.indexOf(o) >= 0;
     }
 
     @Override
     public @Nullable Object[] toArray() {
+        ScopeSlot.beforeRead(this);
         return elements.trackAllReturned(heap.toArray());
     }
 
@@ -192,6 +197,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     @Override
     public Iterator<E> iterator() {
+        ScopeSlot.beforeRead(this);
         return new Cursor();
     }
 
@@ -212,6 +218,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     @Override
     public @Nullable E poll() {
+        ScopeSlot.beforeRead(this);
         if (heap.size() == 0) {
             return null;
         }
@@ -222,6 +229,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     @Override
     public boolean remove(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
         int index = heap.indexOf(o);
         if (index >= 0) {
             elements.trackReturned(heap.get(index));
@@ -311,11 +319,13 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
         @Override
         public boolean hasNext() {
+            elements.beforeRead();
             return next < heap.size() || (moved != null && !moved.isEmpty());
         }
 
         @Override
         public E next() {
+            elements.beforeRead();
             checkForComodification();
             if (next < heap.size()) {
                 last = next++;

@@ -69,6 +69,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     @Override
     public void clear() {
+        elements().beforeRead();
         under().clear();
     }
 
@@ -81,6 +82,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     @Override
     public E set(int index, E element) {
+        elements().beforeRead();
         list.elements().trackReturned(under().get(index));
         UndoLog log = list.saveElement(offset + index);
         E old = under().set(index, list.given(element)); // given() notes whether the new element is untracked.
@@ -90,6 +92,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     @Override
     public boolean removeAll(Collection<?> c) {
+        elements().beforeRead();
         UndoLog log = save();
         try {
             return under().removeAll(c);
@@ -100,6 +103,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     @Override
     public boolean retainAll(Collection<?> c) {
+        elements().beforeRead();
         UndoLog log = save();
         try {
             return under().retainAll(c);
@@ -110,6 +114,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
+        elements().beforeRead();
         UndoLog log = save();
         try {
             return under().removeIf(filter);
@@ -120,6 +125,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
 
     @Override
     public void sort(@Nullable Comparator<? super E> c) {
+        elements().beforeRead();
         UndoLog log = save();
         try {
             under().sort(c);
@@ -134,6 +140,7 @@ final class TrackedSubList<E extends @Nullable Object> extends SubListView<E> {
      */
     @Override
     public void replaceAll(UnaryOperator<E> operator) {
+        elements().beforeRead();
         Objects.requireNonNull(operator);
         int[] index = {offset};
         try {

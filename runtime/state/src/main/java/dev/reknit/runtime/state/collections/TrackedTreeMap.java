@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
@@ -140,9 +141,9 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     public @Nullable V remove(Object key) {
         UndoLog log = UndoLog.current(this);
         contents.saveBeforeChange((K) key, log);
-        int before = size();
+        int before = super.size();
         V removed = super.remove(key);
-        contents.report(size() != before, key, log);
+        contents.report(super.size() != before, key, log);
         return contents.trackReturned(removed);
     }
 
@@ -188,9 +189,9 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         UndoLog log = UndoLog.current(this);
         contents.saveBeforeChange(key, log);
-        int before = size();
+        int before = super.size();
         V value = super.computeIfPresent(key, trackingOldValue(function));
-        return contents.reportComputed(size() != before, key, value, log);
+        return contents.reportComputed(super.size() != before, key, value, log);
     }
 
     @Override
@@ -226,6 +227,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
+        ScopeSlot.beforeRead(this);
         Objects.requireNonNull(function);
         // The superclass's replaceAll is not used. If the function removes the key, that method sets the value of the
         // entry that has taken the key's place in the tree, and only then detects the modification.
@@ -250,11 +252,13 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public Map.@Nullable Entry<K, V> pollFirstEntry() {
+        ScopeSlot.beforeRead(this);
         return polled(super.firstEntry(), /* first= */ true);
     }
 
     @Override
     public Map.@Nullable Entry<K, V> pollLastEntry() {
+        ScopeSlot.beforeRead(this);
         return polled(super.lastEntry(), /* first= */ false);
     }
 
@@ -273,12 +277,32 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     // ---- reading
 
     @Override
+    public int size() {
+        ScopeSlot.beforeRead(this);
+        return super.size();
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+        ScopeSlot.beforeRead(this);
+        return super.containsKey(key);
+    }
+
+    @Override
+    public boolean containsValue(@Nullable Object value) {
+        ScopeSlot.beforeRead(this);
+        return super.containsValue(value);
+    }
+
+    @Override
     public @Nullable V get(Object key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.get(key));
     }
 
     @Override
     public void forEach(BiConsumer<? super K, ? super V> action) {
+        ScopeSlot.beforeRead(this);
         Objects.requireNonNull(action);
         super.forEach(
                 contents.mayHoldUntracked()
@@ -288,61 +312,73 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public K firstKey() {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.firstKey());
     }
 
     @Override
     public K lastKey() {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.lastKey());
     }
 
     @Override
     public @Nullable K lowerKey(K key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.lowerKey(key));
     }
 
     @Override
     public @Nullable K floorKey(K key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.floorKey(key));
     }
 
     @Override
     public @Nullable K ceilingKey(K key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.ceilingKey(key));
     }
 
     @Override
     public @Nullable K higherKey(K key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.higherKey(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> firstEntry() {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturnedEntry(super.firstEntry());
     }
 
     @Override
     public Map.@Nullable Entry<K, V> lastEntry() {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturnedEntry(super.lastEntry());
     }
 
     @Override
     public Map.@Nullable Entry<K, V> lowerEntry(K key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturnedEntry(super.lowerEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> floorEntry(K key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturnedEntry(super.floorEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> ceilingEntry(K key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturnedEntry(super.ceilingEntry(key));
     }
 
     @Override
     public Map.@Nullable Entry<K, V> higherEntry(K key) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturnedEntry(super.higherEntry(key));
     }
 

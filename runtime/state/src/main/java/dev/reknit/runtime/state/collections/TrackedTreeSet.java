@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -166,11 +167,13 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public @Nullable E pollFirst() {
+        ScopeSlot.beforeRead(this);
         return isEmpty() ? null : polled(super.first(), /* first= */ true);
     }
 
     @Override
     public @Nullable E pollLast() {
+        ScopeSlot.beforeRead(this);
         return isEmpty() ? null : polled(super.last(), /* first= */ false);
     }
 
@@ -185,49 +188,76 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public Iterator<E> iterator() {
+        ScopeSlot.beforeRead(this);
         return new SortedKeyIterator<>(contents, super.iterator());
     }
 
     @Override
     public Iterator<E> descendingIterator() {
+        ScopeSlot.beforeRead(this);
         return new SortedKeyIterator<>(contents, super.descendingIterator());
     }
 
     // ---- reading
 
     @Override
+    public int size() {
+        ScopeSlot.beforeRead(this);
+        return super.size();
+    }
+
+    @Override
+    public boolean isEmpty() {
+        ScopeSlot.beforeRead(this);
+        return super.isEmpty();
+    }
+
+    @Override
+    public boolean contains(@Nullable Object o) {
+        ScopeSlot.beforeRead(this);
+        return super.contains(o);
+    }
+
+    @Override
     public Spliterator<E> spliterator() {
+        ScopeSlot.beforeRead(this);
         contents.trackAllReturned(raw());
-        return super.spliterator();
+        return new ShownSpliterator<>(this, super.spliterator(), each -> each);
     }
 
     @Override
     public E first() {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.first());
     }
 
     @Override
     public E last() {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.last());
     }
 
     @Override
     public @Nullable E lower(E element) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.lower(element));
     }
 
     @Override
     public @Nullable E floor(E element) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.floor(element));
     }
 
     @Override
     public @Nullable E ceiling(E element) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.ceiling(element));
     }
 
     @Override
     public @Nullable E higher(E element) {
+        ScopeSlot.beforeRead(this);
         return contents.trackReturned(super.higher(element));
     }
 

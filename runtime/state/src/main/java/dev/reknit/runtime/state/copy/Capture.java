@@ -4,6 +4,7 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.HeldParts;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Tracked;
@@ -316,6 +317,9 @@ public final class Capture implements Codec.References {
                 : Declarations.of(target, referrer, holder, asking);
         if (verdict != Verdict.SERVICE && seen.add(target)) {
             added.add(target);
+            if (asking != null) {
+                HeldParts.beforeCopy(target, asking.log);
+            }
             if (referrerLeavesServices && PartLayout.of(target).mayWriteElsewhere()) {
                 noteView(target);
             }

@@ -108,7 +108,8 @@ public final class Wrappers {
         }
     }
 
-    private void add(@Nullable Object object) {
+    /** Has the running search examine an object too. */
+    public void add(@Nullable Object object) {
         if (budget-- > 0 && object != null && mayHoldUntracked(object) && seen.add(object)) {
             pending.add(object);
         }
