@@ -29,12 +29,14 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +65,9 @@ public final class TransactionSource implements TransactionFailures.Source {
     private final ConnectionOrder order;
     private final ForeignTransactions foreign;
     private final Transactions transactions = new Transactions();
+
+    /** The deciders of the other environments that know this source; see {@link #registerAsGuest}. */
+    private final Set<Deciders> hosts = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>(2)));
 
     /** Connections on which a thread has begun a transaction by itself, the latest first. */
     private final ThreadLocal<Deque<JoinedConnection>> begun = ThreadLocal.withInitial(ArrayDeque::new);
@@ -362,6 +367,22 @@ public final class TransactionSource implements TransactionFailures.Source {
     /** Records that this thread has turned auto-commit off on a connection. */
     void begun(JoinedConnection by) {
         begun.get().push(by);
+        Environment caller = Environment.current();
+        if (caller != environment) {
+            registerAsGuest(caller);
+        }
+    }
+
+    /**
+     * Lets the calls of a test's environment join the transactions of a source that was created outside of that test.
+     * The system environment takes no guests, since it would keep them after their pools have closed.
+     */
+    private void registerAsGuest(Environment host) {
+        Deciders ofHost = Deciders.of(host);
+        if (!isOfStore() && ofHost != deciders && ofHost != Deciders.of(Environment.system()) && hosts.add(ofHost)) {
+            ofHost.add(transactions);
+            LeaseRegistry.of(host).watch(this::atEnd);
+        }
     }
 
     /** Records that this thread will begin no further transaction on a connection. */

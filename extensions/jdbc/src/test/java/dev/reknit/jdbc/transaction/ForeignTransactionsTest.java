@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.TestDatabase;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -95,6 +99,30 @@ class ForeignTransactionsTest {
                     .isInstanceOf(RefusedCallException.class)
                     .hasMessageContaining("uses no AtomicDataSource");
             assertThat(program.till.balance()).isZero();
+        }
+    }
+
+    @Test
+    void dataSourceThatWasWrappedOutsideOfATestsEnvironment_isJoined() {
+        DataSource wrapped;
+        try (Environment.Binding beforeAll = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null).bind()) {
+            wrapped = AtomicDataSource.of(raw);
+        }
+        try (Program program = start(TestDatabase.emptyInMemory())) {
+            JdbcTemplate ledger = new JdbcTemplate(wrapped);
+            for (boolean commits : new boolean[] {false, true}) {
+                spring(wrapped).executeWithoutResult(status -> {
+                    program.till.atomically(() -> {
+                        program.till.deposit(1);
+                        ledger.update("insert into ledger values (1)");
+                    });
+                    if (!commits) {
+                        status.setRollbackOnly();
+                    }
+                });
+            }
+            assertThat(program.till.balance()).isOne();
+            assertThat(ledger.queryForList("select amount from ledger")).hasSize(1);
         }
     }
 
