@@ -1,6 +1,7 @@
 package dev.reknit.spring;
 
 import dev.reknit.spring.ReknitProperties.Transactions;
+import dev.reknit.spring.internal.advice.AtomicRollbackRules;
 import dev.reknit.spring.internal.advice.ClientGuards;
 import dev.reknit.spring.internal.advice.PolicyAdvisor;
 import dev.reknit.spring.internal.advice.StepTransactions;
@@ -55,7 +56,7 @@ public class ReknitAutoConfiguration {
         }
     }
 
-    /** Keeps calls out of the transactions that {@link JdbcConfiguration} cannot join. */
+    /** Keeps calls out of transactions that {@link JdbcConfiguration} cannot join, and rolls back failed ones. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(
             name = {"dev.reknit.runtime.atomic.Deciders", "org.springframework.transaction.TransactionExecutionListener"
@@ -65,6 +66,11 @@ public class ReknitAutoConfiguration {
         @Bean
         static UnjoinedTransactions reknitUnjoinedTransactions(ConfigurableListableBeanFactory beans) {
             return new UnjoinedTransactions(beans.containsBean("reknitAtomicWrapping"));
+        }
+
+        @Bean
+        static AtomicRollbackRules reknitAtomicRollbackRules() {
+            return new AtomicRollbackRules();
         }
     }
 

@@ -13,17 +13,21 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * The standard of {@link CombinationsTest} for transactional methods of Spring beans, whose policies run in the proxy.
- * A call that returns its changes must also have committed its row once.
+ * A call that returns its changes must also have committed its row once. Each experiment has an environment of its own,
+ * as a test has, and joins the transactions of the context's pool.
  */
 @Tag("integration")
 class SpringProxiesTest {
-    @EnableAutoConfiguration
+    @EnableAutoConfiguration(
+            exclude = {HibernateJpaAutoConfiguration.class, DataJpaRepositoriesAutoConfiguration.class})
     static class Application {}
 
     private static final class Beans implements Place, AutoCloseable {
@@ -34,8 +38,6 @@ class SpringProxiesTest {
         public void start(ClassLoader generated) {
             context = new SpringApplicationBuilder(new DefaultResourceLoader(generated), Application.class)
                     .bannerMode(Banner.Mode.OFF)
-                    // Each experiment has an environment of its own, whose calls cannot join the pool of the context.
-                    .properties("reknit.jdbc.atomic=false")
                     .run();
             database = context.getBean(JdbcTemplate.class);
             database.execute("create table attempts (method varchar(10))");

@@ -84,7 +84,7 @@ record TransactionalAttempt(
     }
 
     static @Nullable TransactionAttribute attribute(Object transactions, Method method, @Nullable Class<?> type) {
-        TransactionAttributeSource source = ((TransactionInterceptor) transactions).getTransactionAttributeSource();
+        TransactionAttributeSource source = AtomicRollbackRules.declaredIn((TransactionInterceptor) transactions);
         return source == null ? null : source.getTransactionAttribute(method, type);
     }
 
