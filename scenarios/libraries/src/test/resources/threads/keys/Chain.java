@@ -13,19 +13,23 @@ public class Chain {
         private int sales;
         private Chain partner;
 
-        public int sales() {
-            synchronized (chain) { return sales; }
-        }
+        public int sales() { return sales; }
 
-        public void sell() {
-            synchronized (chain) { sales++; }
-        }
+        public void sell() { sales++; }
 
         public void partner(Chain other) { partner = other; }
 
         public void refer() { partner.branches.get(0).sell(); }
 
         public void visit() { chain.visits.incrementAndGet(); }
+    }
+
+    /** Is thread-safe, so its field needs a declaration. */
+    public static class Locking extends Chain {
+        public Locking(int size) { super(size); }
+
+        @Override
+        public synchronized void open() { super.open(); }
     }
 
     public Chain(int size) {
@@ -35,7 +39,7 @@ public class Chain {
     public void open() {
         Branch opened = new Branch();
         opened.chain = this;
-        synchronized (this) { branches.add(opened); }
+        branches.add(opened);
     }
 
     public List<Branch> branches() { return branches; }

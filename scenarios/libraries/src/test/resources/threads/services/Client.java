@@ -30,6 +30,43 @@ public class Client {
         }
     }
 
+    /** Is not thread-safe, but all its objects share a table. One method needs an optional dependency. */
+    public static class Document implements java.io.Serializable {
+        private static final Names SHARED = new Names();
+        private final List<Node> nodes = new ArrayList<>();
+        private transient Names names = SHARED;
+
+        static class Names {
+            java.util.Map<String, String> all = new java.util.concurrent.ConcurrentHashMap<>();
+        }
+
+        public static class Node {
+            private Document parent;
+
+            public void fill() {
+                parent.nodes.add(new Node());
+                parent = null;
+            }
+        }
+
+        public Node add(String name) {
+            Node node = new Node();
+            node.parent = this;
+            names.all.put(name, name);
+            nodes.add(node);
+            return node;
+        }
+
+        public void search(Absent query) {}
+
+        public int size() {
+            return nodes.size();
+        }
+    }
+
+    /** The test deletes the file of this class. */
+    public static class Absent {}
+
     /** Is not thread-safe, and its library also finds it by a reference of its own. */
     public static class Tally {
         public static Tally current;

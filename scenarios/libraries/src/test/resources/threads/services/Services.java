@@ -30,6 +30,7 @@ public class Services {
         asked("in a library's list", ImmutableList.of(new Client()));
         asked("in the JDK's list", List.of(new Client()));
         asked("subclass", new Client() {});
+        asked("contents in a transient field", ConcurrentHashMultiset.create());
         asked("plain data", List.of(
                 HashBasedTable.create(ImmutableTable.of("a", "b", new Date())),
                 com.google.common.graph.GraphBuilder.directed().build(),
@@ -62,6 +63,10 @@ public class Services {
         print("hidden write", () -> tallied.fail(Client.Tally::addToCurrent), tallied.tally::count);
         Cached cached = new Cached();
         print("cache", () -> cached.fail(() -> cached.roles.put("ann", "admin")), () -> cached.roles.asMap());
+        Client.Document document = new Client.Document();
+        print("shared table", () -> new Any(document).fail(() -> document.add("a").fill()), document::size);
+        Lazy lazy = new Lazy();
+        print("lazy getter", lazy::raise, lazy::total);
 
         Metered metered = new Metered();
         print("meters", () -> metered.fail(metered::count), () -> metered.failures.count() + " " + metered.registry.getMeters().size());
@@ -176,6 +181,35 @@ class Tallied extends Failing {
 
 class Cached extends Failing {
     final Cache<String, String> roles = CacheBuilder.newBuilder().build();
+}
+
+/** Has the getter that Lombok generates for a lazy field. */
+class Lazy {
+    private final AtomicReference<Object> total = new AtomicReference<>();
+    private int price = 1;
+
+    public int total() {
+        Object value = total.get();
+        if (value == null) {
+            synchronized (total) {
+                value = total.get();
+                if (value == null) {
+                    value = price * 10;
+                    total.set(value);
+                }
+            }
+        }
+        return (Integer) value;
+    }
+
+    public void lower() { price = total() - 1; }
+
+    @Checkpointed
+    void raise() {
+        price = 2;
+        total();
+        throw new Declined();
+    }
 }
 
 class Metered extends Failing {

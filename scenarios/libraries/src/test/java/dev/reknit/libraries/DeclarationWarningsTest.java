@@ -74,6 +74,27 @@ class DeclarationWarningsTest {
     }
 
     @Test
+    void meterOfADurableClass_andAConcurrentMultiset_areErrors_untilTheyAreDeclared() throws Exception {
+        assertThat(problems("""
+                @Checkpointed public class Till {
+                    Counter failures;
+                    @Ephemeral Counter calls;
+                    transient Counter retries;
+                    @Journaled void sell() {}
+                }
+                class Shop {
+                    final com.google.common.collect.ConcurrentHashMultiset<String> sold = null;
+                    @Checkpointed void sell() {}
+                }
+                """.replace("Counter", "io.micrometer.core.instrument.Counter")))
+                .filteredOn(each -> each.severity() == Problem.Severity.ERROR)
+                .map(Problem::line)
+                .satisfiesExactlyInAnyOrder(
+                        each -> assertThat(each).contains("Counter in failures", "@Ephemeral", "@OwnsState"),
+                        each -> assertThat(each).contains("ConcurrentHashMultiset in sold"));
+    }
+
+    @Test
     void changeOfALoadedEntity_isAnError_butNoReadOrNewObject() throws Exception {
         assertThat(problems("""
                 class Account {

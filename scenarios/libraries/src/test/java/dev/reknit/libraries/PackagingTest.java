@@ -230,7 +230,7 @@ class PackagingTest {
             boolean isRejected = i == 1 && variant.equals(new Variant(Packaging.TWO_MODULES, Setting.DEFAULT));
             domain.add(("package com.acme.domain; public class Part# " + HEADS.get(i / MODIFIERS.size())
                             + (isRejected ? "@Ephemeral " : "") + MODIFIERS.get(i % MODIFIERS.size())
-                            + " private int value#; private int other; public void bump() { value#++; } public int get() { return value#; } }")
+                            + " private int value#; public void bump() { value#++; } public int get() { return value#; } }")
                     .replace("#", "" + i));
         }
         String shop = SHOP.replace("FIELDS", forEachPart("private Part# part# = new Part#();"))

@@ -147,7 +147,7 @@ final class ConcurrentWrites {
                                 .filter(each -> each.has(Opcodes.ACC_SYNCHRONIZED))
                                 .isPresent()
                         || writes.bodyOf(method).stream()
-                                .anyMatch(each -> each.monitor != null
+                                .anyMatch(each -> (each.monitor != null && !(locksAtomic(each) && written(method).isEmpty()))
                                         || each.use.owner().startsWith("java/util/concurrent/locks/")
                                         || (!each.use.isField()
                                                 && each.isOnThis()
@@ -190,7 +190,7 @@ final class ConcurrentWrites {
         for (Access each : writes.bodyOf(method)) {
             String path = writes.pathOf(each);
             boolean underMonitor = isSynchronized || each.isUnderOwnMonitor();
-            if (path == null) {
+            if (path == null || isOnLockedAtomic(each)) {
                 continue;
             }
             if (each.isWrite() || (each.use.isField() ? each.isElementWritten : StateWrites.isJdkMutator(each.use))) {
@@ -206,6 +206,22 @@ final class ConcurrentWrites {
                         || path.chars().filter(each -> each == '.').count() > MAX_FIELDS_IN_PATH);
         writtenByMethod.put(method, found);
         return found;
+    }
+
+    /**
+     * Returns whether an access uses an atomic reference under the monitor of that same reference, as a lazy getter
+     * does. That monitor guards no other state, and a rollback keeps another thread's write to an atomic.
+     */
+    private static boolean isOnLockedAtomic(Access access) {
+        return locksAtomic(access)
+                && access.monitor instanceof Access locked
+                && access.origin instanceof Access target
+                && locked.use.equals(target.use);
+    }
+
+    private static boolean locksAtomic(Access access) {
+        return access.monitor instanceof Access locked
+                && locked.use.descriptor().equals("Ljava/util/concurrent/atomic/AtomicReference;");
     }
 
     /** Returns the calls that a method makes itself, or in the plain methods and lambdas of its object. */

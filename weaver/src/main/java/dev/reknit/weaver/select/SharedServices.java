@@ -29,6 +29,24 @@ import org.jspecify.annotations.Nullable;
  * @param subtypes returns the known direct subtypes of a type
  */
 record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<String, Set<String>> subtypes) {
+    /** Rejects the meters of a durable class. It would save them, so a rollback would reset their counts of failures. */
+    static void checkSavedMeters(Subject at, Problems problems) {
+        for (FieldModel field : at.type().fields()) {
+            String held = undeclaredType(field, at);
+            if (held != null && isMeter(held, at)) {
+                ask("would save a", held, field, at, problems);
+            }
+        }
+    }
+
+    private static boolean isMeter(String name, Subject at) {
+        return CapturableTypes.isMeter(name.replace('/', '.'))
+                || (!RawClassFile.isPlatform(name)
+                        && at.index().find(name).stream()
+                                .flatMap(each -> each.supertypes().stream())
+                                .anyMatch(each -> isMeter(each, at)));
+    }
+
     /** Rejects the thread-safe objects of the JDK that a class is given. Those that it creates are its data. */
     static void checkGiven(Subject at, Problems problems) {
         for (FieldModel field : at.type().fields()) {
@@ -107,8 +125,18 @@ record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<S
         List<ClassModel> classes = at.index().withSuperclasses(type).stream()
                 .filter(each -> !RawClassFile.isPlatform(each.name()))
                 .toList();
-        return classes.stream().flatMap(each -> each.fields().stream()).anyMatch(SharedServices::mayChange)
-                && classes.stream().anyMatch(this::synchronizes);
+        return classes.stream().anyMatch(this::hasConcurrentContents)
+                || (classes.stream().flatMap(each -> each.fields().stream()).anyMatch(SharedServices::mayChange)
+                        && classes.stream().anyMatch(this::synchronizes));
+    }
+
+    /** A library's collection may keep its contents in a transient field. */
+    private boolean hasConcurrentContents(ClassModel type) {
+        return (at.types().is(type.name(), "java/util/Collection") || at.types().is(type.name(), "java/util/Map"))
+                && type.fields().stream()
+                        .anyMatch(each -> each.role().isRolledBack()
+                                && each.isFinal()
+                                && ConcurrentWrites.isConcurrent(each.descriptor().substring(1)));
     }
 
     private boolean synchronizes(ClassModel type) {

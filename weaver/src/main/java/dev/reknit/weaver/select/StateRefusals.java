@@ -28,7 +28,11 @@ public final class StateRefusals {
         Problems ofClass = new Problems();
         Applied first = plan.firstStatePolicy();
         if (first != null) {
-            SharedServices.checkGiven(new Subject(plan.type(), null, null, first.values(), index), ofClass);
+            Subject ofType = new Subject(plan.type(), null, null, first.values(), index);
+            SharedServices.checkGiven(ofType, ofClass);
+            if (plan.durable() != null) {
+                SharedServices.checkSavedMeters(ofType, ofClass);
+            }
         }
         if (ofClass.hasErrors() && plan.durable() != null) {
             return Durability.refused(plan, ofClass.all().get(0), index);

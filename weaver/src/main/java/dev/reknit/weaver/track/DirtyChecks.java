@@ -84,6 +84,13 @@ final class DirtyChecks extends Operands {
             mv.visitInsn(Opcodes.DUP);
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.READ_LOG, "reading", "(Ljava/lang/Object;)V", false);
         }
+        if (opcode == Opcodes.PUTFIELD && codeKind == Code.OUTSIDE_OF_SCOPES && openFields.isNotStored(owner, name)) {
+            // Tells the rollbacks of other threads that the field is not theirs to restore.
+            BarrierEmitter.copyTargetToTop(mv, Type.getType(descriptor).getSize());
+            mv.visitLdcInsn(name);
+            String parameters = "(Ljava/lang/Object;Ljava/lang/String;)V";
+            mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.TRANSIENT_LOG, "assigning", parameters, false);
+        }
         if (codeKind != Code.IN_SCOPES && openFields.mayChangeUnloggedOutsideNest(opcode, owner, name, descriptor)) {
             accessOpenField(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {

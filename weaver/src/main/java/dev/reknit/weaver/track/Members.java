@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
@@ -78,6 +79,44 @@ final class Members {
             addField(HIDDEN_FIELD, Names.TURN, "J", null);
             writeTurn();
         }
+        List<FieldModel> transients = type.fields().stream()
+                .filter(each -> State.isNotStored(each) && !each.isFinal())
+                .toList();
+        if (!transients.isEmpty()) {
+            writeAssigned(transients);
+        }
+    }
+
+    /**
+     * Generates {@code if (field == "total") { int before = this.writerOfTotal; this.writerOfTotal = thread; return
+     * before; } ... return super.assigned(field, thread);}.
+     */
+    private void writeAssigned(List<FieldModel> transients) {
+        String descriptor = "(Ljava/lang/String;I)I";
+        transients.forEach(each -> addField(HIDDEN_FIELD, Names.ASSIGNED + '$' + each.name(), "I", null));
+        MethodVisitor code = beginMethod(CALLED_BY_LOG, Names.ASSIGNED, descriptor);
+        for (FieldModel each : transients) {
+            Label other = new Label();
+            code.visitVarInsn(Opcodes.ALOAD, 1);
+            code.visitLdcInsn(each.name());
+            code.visitJumpInsn(Opcodes.IF_ACMPNE, other);
+            load(code, Names.ASSIGNED + '$' + each.name(), "I");
+            code.visitVarInsn(Opcodes.ALOAD, 0);
+            code.visitVarInsn(Opcodes.ILOAD, 2);
+            code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.ASSIGNED + '$' + each.name(), "I");
+            code.visitInsn(Opcodes.IRETURN);
+            code.visitLabel(other);
+            code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+        }
+        if (tracked.trackedSuperclass() == null) {
+            code.visitInsn(Opcodes.ICONST_0);
+        } else {
+            code.visitVarInsn(Opcodes.ALOAD, 0);
+            code.visitVarInsn(Opcodes.ALOAD, 1);
+            code.visitVarInsn(Opcodes.ILOAD, 2);
+            code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), Names.ASSIGNED, descriptor, false);
+        }
+        endMethod(code, Opcodes.IRETURN, 3, 3);
     }
 
     private static String names(List<FieldModel> fields) {

@@ -65,6 +65,9 @@ final class Names {
     static final String PLAIN = Marks.PREFIX + "plain";
     static final String PLAIN_WRITER = Marks.PREFIX + "writer";
 
+    /** The method that records the writer of a transient field, and the prefix of the fields that hold the writers. */
+    static final String ASSIGNED = Marks.PREFIX + "assigned";
+
     /** The field and the method by which an object shows that another thread has written its arrays. */
     static final String TURN = Marks.PREFIX + "turn";
 

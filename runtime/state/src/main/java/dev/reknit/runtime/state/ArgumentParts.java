@@ -39,8 +39,8 @@ public final class ArgumentParts {
         Object receiver = scope.receiver();
         if (argument == null
                 || receiver == null
-                || !CopyRules.isCopied(argument)
-                || CopyRules.isRecordOfValues(argument)
+                || !CopyRules.needsCopy(argument)
+                || CopyingScope.isImmutableRecord(argument)
                 || scope.listener() != null
                 || scope.hasCopied(argument)
                 || scope.hasTouched(argument)

@@ -9,6 +9,7 @@ import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.runtime.state.keys.KeyedTable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -58,11 +59,64 @@ public final class CopyRules {
         }
     };
 
+    private static final ClassValue<Boolean> HAS_TRANSIENTS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return (STABLE.get(type) || OF_VALUES.get(type)) && leadsToTransient(type, new HashSet<>());
+            } catch (LinkageError missing) {
+                return false;
+            }
+        }
+    };
+
+    private static final ClassValue<Boolean> RESTORED = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return COPIED.get(type) || HAS_TRANSIENTS.get(type);
+        }
+    };
+
     private CopyRules() {}
 
-    /** Returns whether a scope must copy an object before application code accesses it; false for null. */
+    /** Returns whether an object is mutable and untracked, so that a scope copies it on access; false for null. */
     public static boolean isCopied(@Nullable Object object) {
         return object != null && !(object instanceof String) && COPIED.get(object.getClass());
+    }
+
+    /** Like {@link #isCopied}, but also true for a value that {@linkplain #hasTransients has transient fields}. */
+    public static boolean needsCopy(@Nullable Object object) {
+        return object != null && !(object instanceof String) && RESTORED.get(object.getClass());
+    }
+
+    /**
+     * Returns whether an object can change only in transient fields that it does not log, such as a cached hash code.
+     * A call copies those fields. As a key and in a store, the object remains a value.
+     */
+    static boolean hasTransients(Object object) {
+        return HAS_TRANSIENTS.get(object.getClass());
+    }
+
+    /** Searches a value and the values in its fields, whose declared types are final. */
+    private static boolean leadsToTransient(Class<?> type, Set<Class<?>> visited) {
+        if (Enum.class.isAssignableFrom(type)
+                || type.isHidden()
+                || TypeRules.find(type) != null
+                || isTracked(type)
+                || !visited.add(type)) {
+            return false;
+        }
+        for (Class<?> each = type; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                FieldRole role = Libraries.role(field, type);
+                if (role.isOnlyRolledBack()
+                        ? !Modifier.isFinal(field.getModifiers()) || FollowedFields.mayLeadToPart(field)
+                        : role.isRolledBack() && leadsToTransient(field.getType(), visited)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Returns whether an object logs its changes because its library is woven. That includes its JDK collections. */

@@ -98,7 +98,7 @@ abstract class CopyingScope extends Scope {
         if (self instanceof Tracked tracked) {
             tracked.reknit$reach(log); // Copies the untracked objects in its fields.
         }
-        if (self != null && CopyRules.isCopied(self)) {
+        if (self != null && CopyRules.needsCopy(self)) {
             Capture capture = newCapture(plan).asking((LogScope) this, /* rootHolder= */ null);
             capture.root(self);
             log.threads.copiedRoot(self, runAndLog(capture), depth);
@@ -119,7 +119,7 @@ abstract class CopyingScope extends Scope {
 
     /** Even if the plan does not roll back arguments, one that an enclosing scope has copied counts as state. */
     private boolean needsSnapshot(Object argument, CheckpointPlan plan) {
-        return plan.arguments() ? CopyRules.isCopied(argument) : isCopiedByAnyEnclosing(argument);
+        return plan.arguments() ? CopyRules.needsCopy(argument) : isCopiedByAnyEnclosing(argument);
     }
 
     /**
@@ -192,10 +192,11 @@ abstract class CopyingScope extends Scope {
         if (mayBeOfLibrary) {
             log.scopes().libraryParts().read(holder, object, isCopied);
         }
-        if (isCopied) {
+        boolean needsCopy = isCopied || CopyRules.hasTransients(object);
+        if (needsCopy) {
             copyOnRead(object, holder);
         }
-        return isCopied || mayBeOfLibrary;
+        return needsCopy || mayBeOfLibrary;
     }
 
     /** Notes an object at which the state of this call begins, for the searches of a rollback. */
@@ -224,7 +225,7 @@ abstract class CopyingScope extends Scope {
 
     /** Copies an untracked object that code has read, unless this call needs no copy of it. */
     void copyOnRead(Object object, @Nullable Object holder) {
-        if (object instanceof Record && CopyRules.isRecordOfValues(object) && !log.births.mayBeReplayed()) {
+        if (object instanceof Record && isImmutableRecord(object) && !log.births.mayBeReplayed()) {
             return;
         }
         HeldLocks unit = log.unit();
@@ -240,6 +241,10 @@ abstract class CopyingScope extends Scope {
         }
     }
 
+    static boolean isImmutableRecord(Object object) {
+        return CopyRules.isRecordOfValues(object) && !CopyRules.hasTransients(object);
+    }
+
     /** Copies an accessed object and its contents, once per scope. */
     void copy(Object object) {
         copy(object, null);
@@ -250,7 +255,10 @@ abstract class CopyingScope extends Scope {
         Object from = opening ? receiver() : holder;
         if (hasCopied(object)) {
             log.interim().accessedAgain(object); // A nested journaled call may need the changes since the copy.
-        } else if (readsTransient || TransientLog.isUnsaved(holder) || TransientLog.isUnsaved(object)) {
+        } else if (readsTransient
+                || TransientLog.isUnsaved(holder)
+                || TransientLog.isUnsaved(object)
+                || (CopyRules.hasTransients(object) && !CopyRules.isCopied(object))) {
             copyUnsaved(object, holder);
         } else if (!isExemptFromCopy(object) && !Declarations.isService(object, from, (LogScope) this)) {
             StateParts.usedUnderLock(object);
@@ -282,7 +290,7 @@ abstract class CopyingScope extends Scope {
             return;
         }
         StateParts.usedUnderLock(object);
-        Capture capture = newCapture(Objects.requireNonNull(plan)).optional();
+        Capture capture = newCapture(Objects.requireNonNull(plan)).optional().asking((LogScope) this, holder);
         capture.reached(object, receiver());
         log.threads.copied(runAndLog(capture), holder, depth);
     }

@@ -24,6 +24,16 @@ public interface Tracked {
     /** Passes to the log the value of each field that may hold an untracked object. */
     void reknit$reach(UndoLog log);
 
+    /**
+     * Stores the id of the thread that has last assigned a transient field, and returns the former id; 0 if there is
+     * none.
+     *
+     * @param field the interned name of the field
+     */
+    default int reknit$assigned(String field, int thread) {
+        return 0;
+    }
+
     /** Returns the lock of the object's checkpointed methods; null before the first such call. */
     @Nullable
     InstanceLock reknit$lock();

@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * saved fields: they make no object dirty, and the hash of a command omits them, because a replay finds other values in
  * such fields. The same holds for a collection that is created for a transient field.
  *
+ * <p>A tracked object {@linkplain Tracked#reknit$assigned remembers} which thread has last assigned each such field, so
+ * that a rollback keeps the value of another thread.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class TransientLog {
     static final Undo FIELD = new FieldUndo();
+
+    /** Begins an entry whose old value another thread has written. Such an entry is never dropped as a repetition. */
+    private static final Object AFTER_OTHER_THREAD = new Object();
 
     private TransientLog() {}
 
@@ -40,6 +46,13 @@ public final class TransientLog {
         }
     }
 
+    /** Called before code that logs nothing writes a transient field. */
+    public static void assigning(@Nullable Object holder, String name) {
+        if (holder instanceof Tracked tracked) {
+            int unused = tracked.reknit$assigned(name, FieldWriters.thisThread());
+        }
+    }
+
     /** Called before a write to a transient field of a reference type. {@code owner} declares or inherits the field. */
     public static void write(Object holder, @Nullable Object old, Class<?> owner, String name, @Nullable UndoLog log) {
         write(holder, old, /* bits= */ 0, owner, name, log);
@@ -52,13 +65,16 @@ public final class TransientLog {
 
     private static void write(
             Object holder, @Nullable Object reference, long bits, Class<?> owner, String name, @Nullable UndoLog log) {
+        int writer = holder instanceof Tracked tracked ? tracked.reknit$assigned(name, FieldWriters.thisThread()) : 0;
         if (log != null && holder instanceof Marked marked && !log.births.isNewElseNote(marked)) {
-            log.begin(/* moreReferences= */ 4, /* moreNumbers= */ 1);
+            log.begin(/* moreReferences= */ 5, /* moreNumbers= */ 2);
+            log.put(FieldWriters.isOtherThread(writer) ? AFTER_OTHER_THREAD : null);
             log.put(reference);
             log.put(name);
             log.put(owner);
             log.put(holder);
             log.put(bits);
+            log.put(writer);
             log.endChange(FIELD);
         }
     }
@@ -79,15 +95,34 @@ public final class TransientLog {
         protected void undo(UndoLog log) throws ReflectiveOperationException {
             Object holder = Objects.requireNonNull(log.takeReference());
             Class<?> owner = (Class<?>) Objects.requireNonNull(log.takeReference());
-            Field field = find(owner, (String) Objects.requireNonNull(log.takeReference()));
-            Object old = log.takeReference();
+            String name = (String) Objects.requireNonNull(log.takeReference());
+            Field field = find(owner, name);
+            int formerWriter = (int) log.takeNumber();
+            boolean isPrimitive = field.getType().isPrimitive();
+            Object old = isPrimitive ? boxed(log.takeNumber(), field.getType()) : log.takeReference();
+            Object now = field.get(holder);
             CaptureLayouts layouts = log.scopes().innermost().layouts();
-            if (field.getType().isPrimitive()) {
-                field.set(holder, boxed(log.takeNumber(), field.getType()));
-            } else if (field.isAnnotationPresent(OwnsState.class)
-                    || !(layouts.isService(old) || layouts.isService(field.get(holder)))) {
-                field.set(holder, old);
+            if (!field.isAnnotationPresent(OwnsState.class) && (layouts.isService(old) || layouts.isService(now))) {
+                return;
             }
+            if (!isOverwritten(holder, name, formerWriter)) {
+                field.set(holder, old);
+            } else if (old != null && (isPrimitive ? !old.equals(now) : old != now)) {
+                // Without an old value, the call has only filled the field, and the later assignment wins.
+                log.rollback().conflict(holder, null);
+            }
+        }
+
+        /** Returns whether another thread has assigned a field since this one. If not, restores its former writer. */
+        private static boolean isOverwritten(Object holder, String name, int formerWriter) {
+            if (holder instanceof Tracked tracked) {
+                int last = tracked.reknit$assigned(name, formerWriter);
+                if (FieldWriters.keepsWriteOf(last)) {
+                    int unused = tracked.reknit$assigned(name, last);
+                    return true;
+                }
+            }
+            return false;
         }
 
         private static Field find(Class<?> owner, String name) throws NoSuchFieldException {
@@ -128,6 +163,11 @@ public final class TransientLog {
         @Override
         protected Undo repeatsAs() {
             return this;
+        }
+
+        @Override
+        protected boolean mergeInto(@Nullable Object[] references, int older, int newer) {
+            return references[newer] != AFTER_OTHER_THREAD;
         }
 
         @Override

@@ -2,7 +2,12 @@ package dev.reknit.runtime.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigDecimal;
+import java.net.URI;
+import java.time.ZoneOffset;
 import java.util.Date;
+import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** An object need not be copied for a rollback if all its fields are final and hold immutable values. */
@@ -45,6 +50,21 @@ class CopyRulesTest {
         private static final long serialVersionUID = 1;
 
         final Date date = new Date(1);
+    }
+
+    private static final class Cached extends Fraction {
+        private static final long serialVersionUID = 1;
+
+        transient int hash;
+    }
+
+    @Test
+    void transientField_isCopied_butLeavesTheObjectAValue() {
+        assertThat(CopyRules.needsCopy(new Cached())).isTrue();
+        assertThat(CopyRules.isCopied(new Cached())).isFalse();
+        assertThat(CopyRules.isStable(new Cached())).isTrue();
+        assertThat(List.of(new Fraction(), BigDecimal.ONE, Locale.ROOT, URI.create("a"), ZoneOffset.UTC))
+                .noneMatch(CopyRules::needsCopy);
     }
 
     @Test

@@ -81,11 +81,39 @@ class ChangedKeysTest {
     }
 
     @Test
+    void counterLinkedAfterALongWalk_keepsTheWritesOfAnotherThread() throws Exception {
+        assertThat(application.run(Setup.PLUGIN, "com.acme.LateLink", "plain"))
+                .containsExactly(
+                        "other's visit, 30: 1 30",
+                        "other's visit, 200: 1 200",
+                        "other's branch, 30: 0 31",
+                        "other's branch, 200: 0 201",
+                        "own visit, 30: 0 30",
+                        "own visit, 200: 0 200");
+        assertThat(application.run(Setup.PLUGIN, "com.acme.LateLink", "owned"))
+                .containsExactly(
+                        "own visit, 30: 0 30",
+                        "own visit, 200: 0 200");
+    }
+
+    @Test
+    void walkOverLinkedObjects_hasOneResultAtEverySize() throws Exception {
+        List<String> results = List.of(
+                "own sales: [0 sales, 0 visits]",
+                "nested: [0 sales, 0 visits]",
+                "own sales and visit: [0 sales, 0 visits]",
+                "unread partner: [0 sales, 0 visits]",
+                "partner with a counter: [0 sales, 0 visits]",
+                "other's visit: [0 sales, 1 visits]",
+                "other's sale: [1 sales, 0 visits]");
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Walks", "plain", "-ea")).isEqualTo(results);
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Walks", "owned", "-ea")).isEqualTo(results.subList(0, 5));
+    }
+
+    @Test
     void linkedObjectsOfALibraryThatSynchronizes_needADeclaration() {
-        assertThatThrownBy(() -> application.run(Setup.PLUGIN, "com.acme.LateLink", "link"))
-                .hasMessageContaining("LateLink.chain leads to a thread-safe org.library.Chain");
-        assertThatThrownBy(() -> application.run(Setup.PLUGIN, "com.acme.Walks", "walks", "-ea"))
-                .hasMessageContaining("Walks.chain leads to a thread-safe org.library.Chain");
+        assertThatThrownBy(() -> application.run(Setup.PLUGIN, "com.acme.LateLink", "undeclared"))
+                .hasMessageContaining("LateLink.watched leads to a thread-safe org.library.Chain$Locking");
     }
 
     @Test

@@ -59,6 +59,17 @@ class NewObjectsTest {
         check(Setup.AGENT, "Transients", "untracked", "-Dreknit.agent.tracking=false");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"PLUGIN", "AGENT"})
+    void transientFields_ofValuesAndBesideOtherThreads_areRightOrAskedAbout(Setup setup) throws Exception {
+        check(setup, "Unsaved", "tracked");
+    }
+
+    @Test
+    void transientFields_ofValuesWithoutTracking_areRightOrAskedAbout() throws Exception {
+        check(Setup.AGENT, "Unsaved", "untracked", "-Dreknit.agent.tracking=false");
+    }
+
     @Test
     void tenTimesTheRows_holdNoMoreEntries() throws Exception {
         check(Setup.PLUGIN, "Rows", Application.SLOW ? "10000000" : "50000", "-Xmx64m");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.libraries.threads.Application.Setup;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +26,7 @@ class ServicesTest {
             "in a library's list: asks about Any.held",
             "in the JDK's list: asks about Any.held",
             "subclass: asks about Any.held",
+            "contents in a transient field: asks about Any.held",
             "plain data: declined",
             "counters in a library's map: declined",
             "deep: asks about Clients.byName 0 0",
@@ -35,6 +37,8 @@ class ServicesTest {
             "given queue: declined []",
             "hidden write: declined 0",
             "cache: declined {}",
+            "shared table: declined 0",
+            "lazy getter: declined 10",
             "meters: declined 1.0 2",
             "bean: declined 1",
             "injected: declined 1");
@@ -45,6 +49,7 @@ class ServicesTest {
     static void build(@TempDir Path folder) throws IOException {
         application = new Application(folder, "services");
         application.build();
+        Files.delete(folder.resolve("library/org/library/Client$Absent.class"));
     }
 
     @ParameterizedTest

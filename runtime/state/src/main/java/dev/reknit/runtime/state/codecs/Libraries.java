@@ -7,7 +7,10 @@ import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.io.Externalizable;
+import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.security.CodeSource;
@@ -83,9 +86,7 @@ public final class Libraries {
                     || Map.class.isAssignableFrom(type)
                     || Stream.<Class<?>>iterate(
                                     type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
-                            .flatMap(each -> Stream.of(each.getDeclaredMethods()))
-                            .anyMatch(each -> each.getName().equals("writeObject")
-                                    || each.getName().equals("writeReplace"));
+                            .anyMatch(Libraries::mayWriteItsForm);
         }
     };
 
@@ -201,6 +202,30 @@ public final class Libraries {
     /** Returns whether a class is a collection or a map, or writes or replaces its serialized form. */
     static boolean writesContents(Class<?> type) {
         return WRITES_CONTENTS.get(type);
+    }
+
+    private static boolean mayWriteItsForm(Class<?> type) {
+        try {
+            return Stream.of(type.getDeclaredMethods())
+                    .anyMatch(each -> each.getName().equals("writeObject")
+                            || each.getName().equals("writeReplace"));
+        } catch (LinkageError missing) {
+            // A method has the type of an optional dependency that is missing. A lookup resolves only one method.
+            return mayHave(type, "writeObject", MethodType.methodType(void.class, ObjectOutputStream.class))
+                    || mayHave(type, "writeReplace", MethodType.methodType(Object.class));
+        }
+    }
+
+    private static boolean mayHave(Class<?> type, String method, MethodType signature) {
+        try {
+            OpenPackages.share(type);
+            var unused = MethodHandles.privateLookupIn(type, MethodHandles.lookup()).findVirtual(type, method, signature);
+            return true;
+        } catch (NoSuchMethodException none) {
+            return false;
+        } catch (IllegalAccessException | LinkageError unknown) {
+            return true;
+        }
     }
 
     // ---- the objects of a library

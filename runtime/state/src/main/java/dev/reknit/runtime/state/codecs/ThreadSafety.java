@@ -46,6 +46,13 @@ public final class ThreadSafety {
         }
     };
 
+    private static final ClassValue<Boolean> IS_GENERIC = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return type.getTypeParameters().length > 0 || (type.getSuperclass() != null && get(type.getSuperclass()));
+        }
+    };
+
     private record Traits(boolean synchronizes, List<Field> finalFields) {}
 
     private ThreadSafety() {}
@@ -58,6 +65,11 @@ public final class ThreadSafety {
     /** Returns whether a library's class itself synchronizes, whatever its fields hold. */
     public static boolean synchronizes(Class<?> type) {
         return TRAITS.get(type).synchronizes;
+    }
+
+    /** Returns whether a class is generic or extends a generic one, and so may hold the application's values. */
+    public static boolean isGeneric(Class<?> type) {
+        return IS_GENERIC.get(type);
     }
 
     /** Returns whether a class is a meter or a registry of meters. */
@@ -99,7 +111,7 @@ public final class ThreadSafety {
             }
             // A field whose type is a variable holds the contents of a container, and not its implementation.
             if (Modifier.isFinal(each.getModifiers())
-                    && FollowedFields.isState(each)
+                    && FollowedFields.isStateOf(type, each)
                     && !each.getType().isPrimitive()
                     && !(each.getGenericType() instanceof TypeVariable<?>)
                     && each.trySetAccessible()) {

@@ -39,7 +39,7 @@ final class Elements extends SpliceSource {
     /** Notes an element that is about to be added. */
     void noteAdded(@Nullable Object element) {
         UndoLog.given(collection, element); // Recorded if recovery will replay the running call.
-        if (!mayHoldUntracked && (CopyRules.isCopied(element) || CopyRules.isOfWovenLibrary(element))) {
+        if (!mayHoldUntracked && (CopyRules.needsCopy(element) || CopyRules.isOfWovenLibrary(element))) {
             mayHoldUntracked = true;
         }
     }

@@ -152,7 +152,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         if (key != null && key.getClass() != lastPlainKeyClass) {
             boolean stable = hasStableHash(key);
             boolean untracked = CopyRules.isCopied(key);
-            if (CopyRules.isOfWovenLibrary(key)) {
+            if (CopyRules.isOfWovenLibrary(key) || (!untracked && CopyRules.needsCopy(key))) {
                 untrackedKeys = true;
                 tracksReturned = true;
             }
@@ -192,7 +192,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     private void classifyValue(@Nullable Object value) {
         if (value != null && value.getClass() != lastPlainValueClass) {
-            if (CopyRules.isCopied(value) || CopyRules.isOfWovenLibrary(value)) {
+            if (CopyRules.needsCopy(value) || CopyRules.isOfWovenLibrary(value)) {
                 untrackedValues = true;
                 tracksReturned = true;
                 if (mutableKeys != null && !isOfLibrary()) {

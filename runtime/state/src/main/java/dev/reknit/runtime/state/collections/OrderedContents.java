@@ -127,6 +127,7 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
         if (CopyRules.isStable(key)) {
             lastStableKeyClass = key.getClass();
+            tracksReturned |= CopyRules.needsCopy(key);
         } else if (keepsItsPlace(key)) {
             // For a replayable call, this is the first unstable key.
             if (!unstableIfReplayable && log != null && UndoLog.repeatable() != null) {
@@ -203,7 +204,7 @@ abstract class OrderedContents<K> extends SpliceSource {
             hasHadContents = CopyRules.isCopied(value) && !CopyRules.isRecordOfValues(value);
         }
         if (!tracksReturned && value != null && value.getClass() != lastPlainValueClass) {
-            if (CopyRules.isCopied(value) || CopyRules.isOfWovenLibrary(value)) {
+            if (CopyRules.needsCopy(value) || CopyRules.isOfWovenLibrary(value)) {
                 tracksReturned = true;
             } else {
                 lastPlainValueClass = value.getClass();

@@ -15,6 +15,7 @@ import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.copy.CaptureLayouts.Origin;
 import dev.reknit.runtime.state.copy.Declarations.Verdict;
@@ -62,6 +63,9 @@ public final class Capture implements Codec.References {
 
     /** Whether the root is a durable object, whose state excludes a container's beans. */
     private boolean isRootDurable;
+
+    /** Whether even the root is {@linkplain #optional optional}. */
+    private boolean isOptional;
 
     /** The scope for which the {@link Declarations} are followed; null if they are not. */
     private @Nullable LogScope asking;
@@ -139,8 +143,12 @@ public final class Capture implements Codec.References {
         root(object);
     }
 
-    /** Has the traversal copy only the data that it can restore, and reject nothing. Precedes the root. */
+    /**
+     * Has the traversal copy only the data that it can restore, and ask only about {@linkplain
+     * CaptureLayouts#isAmbiguous ambiguous} objects. Precedes the root.
+     */
     public Capture optional() {
+        isOptional = true;
         referrerIsOptional = true;
         referrerLeavesServices = true;
         return this;
@@ -301,7 +309,8 @@ public final class Capture implements Codec.References {
     private void enqueue(Object target, Object step, CaptureLayout layout) {
         if (layout.isShared()
                 || (isRootDurable && !(target instanceof Tracked) && Host.isComponent(target))
-                || (referrerLeavesServices && layouts.isService(target))) {
+                || (referrerLeavesServices && layouts.isService(target))
+                || (isInCacheOfLibrary() && ThreadSafety.isThreadSafe(target))) {
             return;
         }
         // A JVM would copy an object that only lacks metadata, so it is neither skipped nor merely reported.
@@ -312,9 +321,7 @@ public final class Capture implements Codec.References {
         if (referrerIsOptional && (layout.refusal() != null || isEntrySet(target) || Libraries.isResource(target))) {
             return;
         }
-        Verdict verdict = asking == null || layout.refusal() != null || seen.contains(target)
-                ? Verdict.OPEN
-                : Declarations.of(target, referrer, holder, asking);
+        Verdict verdict = layout.refusal() != null || seen.contains(target) ? Verdict.OPEN : verdictOn(target);
         if (verdict != Verdict.SERVICE && seen.add(target)) {
             added.add(target);
             if (asking != null) {
@@ -341,6 +348,29 @@ public final class Capture implements Codec.References {
                 addUnsaved(new Unsaved(target, at, reason, null));
             }
         }
+    }
+
+    /**
+     * Returns whether the referrer is a library's object in a field that the library does not serialize. A concurrent
+     * map in there, such as a table of interned names, is shared with other threads, and is left alone like a service.
+     */
+    private boolean isInCacheOfLibrary() {
+        Found owner = referrer == null || !referrer.leavesServices() ? null : referrer.referrer();
+        return owner != null
+                && !referrerLeavesServices
+                && layouts.originOf(owner.object().getClass()) == Origin.LIBRARY;
+    }
+
+    private Verdict verdictOn(Object target) {
+        boolean isInOwned = referrer != null && referrer.verdict() == Verdict.OWNED;
+        if (referrerLeavesServices && layouts.isAmbiguous(target)) {
+            return asking != null && Declarations.isDeclaredAsData(target, referrer, holder, asking)
+                    ? Verdict.OWNED
+                    : Verdict.SERVICE;
+        } else if (asking == null || isOptional) {
+            return isInOwned ? Verdict.OWNED : Verdict.OPEN;
+        }
+        return Declarations.of(target, referrer, holder, asking);
     }
 
     private void noteView(Object view) {

@@ -107,7 +107,7 @@ public final class CaptureLayouts {
 
     /**
      * Returns whether a transient field that holds an object is left alone: the object is a resource, a lock, a bean,
-     * an ephemeral object, or a library's thread-safe one.
+     * an ephemeral object, or a library's thread-safe one that is not {@linkplain #isAmbiguous ambiguous}.
      */
     public boolean isService(@Nullable Object object) {
         if (object == null) {
@@ -117,7 +117,26 @@ public final class CaptureLayouts {
         return resources.get(object.getClass())
                 || origin == Origin.METER
                 || (origin != Origin.JDK && !(object instanceof Tracked) && Host.isComponent(object))
-                || (origin != Origin.JDK && origin != Origin.APPLICATION && ThreadSafety.isThreadSafe(object));
+                || (isThreadSafeOfLibrary(object, origin) && !mayHoldData(object, origin));
+    }
+
+    /**
+     * Returns whether an object needs a declaration even in a transient field. A memoizing supplier, for example, may
+     * hold a total that a rollback must reset, or a connection that it must keep.
+     */
+    boolean isAmbiguous(Object object) {
+        Origin origin = originOf(object.getClass());
+        return mayHoldData(object, origin) && isThreadSafeOfLibrary(object, origin);
+    }
+
+    private static boolean isThreadSafeOfLibrary(Object object, Origin origin) {
+        return origin != Origin.JDK && origin != Origin.APPLICATION && ThreadSafety.isThreadSafe(object);
+    }
+
+    private static boolean mayHoldData(Object object, Origin origin) {
+        return origin == Origin.CONTAINER
+                || ((origin == Origin.LIBRARY || origin == Origin.SUBCLASS)
+                        && ThreadSafety.isGeneric(object.getClass()));
     }
 
     private static boolean isResource(Class<?> type) {

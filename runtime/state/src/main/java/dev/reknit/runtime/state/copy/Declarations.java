@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether an object that a call is about to copy is data or a service. A rate limiter and a concurrent multiset
  * look alike, so a {@linkplain ThreadSafety thread-safe} object of a library rejects the call, unless a field that
- * leads to it is declared. Meters and the unwoven beans of a container are services without a declaration.
- * Thread-safe.
+ * leads to it is declared. The unwoven beans of a container are services without a declaration, and so are meters
+ * that no durable object saves. Thread-safe.
  */
 public final class Declarations {
     private static final String AUTOWIRED = "org.springframework.beans.factory.annotation.Autowired";
@@ -133,6 +133,8 @@ public final class Declarations {
         Origin origin = scope.layouts().originOf(object.getClass());
         if (origin == Origin.METER && around != Verdict.DURABLE) {
             return Verdict.SERVICE;
+        } else if (origin == Origin.METER && !scope.log.births.mayBeReplayed()) { // A logged command must not fail.
+            return isDeclaredAsData(object, referrer, rootHolder, scope) ? Verdict.OWNED : around;
         } else if (around.compareTo(Verdict.DECLARED) >= 0 || origin == Origin.JDK) {
             return around;
         } else if (origin == Origin.APPLICATION || object == scope.actsFor()) {
@@ -171,13 +173,7 @@ public final class Declarations {
     /** Follows the holders of a thread-safe object back to a receiver, and obeys the first declaration. */
     private static Verdict ofThreadSafe(
             Object object, Capture.@Nullable Found referrer, @Nullable Object rootHolder, LogScope scope) {
-        List<Object> path = new ArrayList<>(List.of(object));
-        for (Capture.Found each = referrer; each != null; each = each.referrer()) {
-            path.add(each.object());
-        }
-        if (rootHolder != null) {
-            path.add(rootHolder);
-        }
+        List<Object> path = knownPath(object, referrer, rootHolder);
         int known = path.size();
         Field nearest = null;
         for (int i = 1; i < path.size() || (i == known && addHolders(path, scope)); i++) {
@@ -208,6 +204,48 @@ public final class Declarations {
         return rootHolder instanceof TrackedCollection ? Verdict.SERVICE : Verdict.INTERNAL;
     }
 
+    /**
+     * Asks about an object that even a durable object does not own without a declaration: a meter, or an ambiguous
+     * object behind a transient field. Returns false if there is no field of the application to declare.
+     *
+     * @throws StateCaptureException if there is one, and it is not declared
+     */
+    static boolean isDeclaredAsData(
+            Object object, Capture.@Nullable Found referrer, @Nullable Object rootHolder, LogScope scope) {
+        List<Object> path = knownPath(object, referrer, rootHolder);
+        int known = path.size();
+        Field nearest = null;
+        for (int i = 1; i < path.size() || (i == known && addHolders(path, scope)); i++) {
+            Object holder = path.get(i);
+            Field field = find(HOLDERS.get(holder.getClass()).fields, holder, path.get(i - 1));
+            if (holder.getClass().isAnnotationPresent(OwnsState.class) || isOwned(path.get(i - 1), holder)) {
+                return true;
+            } else if (field != null
+                    && scope.layouts().originOf(holder.getClass()).hasOwnFields()) {
+                if (!scope.layouts().isOfApplication(field.getDeclaringClass()) || isBean(path.get(i - 1), holder)) {
+                    return false;
+                }
+                nearest = nearest == null ? field : nearest;
+            }
+        }
+        if (nearest != null) {
+            throw question(object, nearest);
+        }
+        return false;
+    }
+
+    /** Returns an object and its holders, as far as a copy knows them. */
+    private static List<Object> knownPath(Object object, Capture.@Nullable Found referrer, @Nullable Object rootHolder) {
+        List<Object> path = new ArrayList<>(List.of(object));
+        for (Capture.Found each = referrer; each != null; each = each.referrer()) {
+            path.add(each.object());
+        }
+        if (rootHolder != null) {
+            path.add(rootHolder);
+        }
+        return path;
+    }
+
     /** Extends a path to the receiver of an open call. Returns false if none leads to its last object. */
     private static boolean addHolders(List<Object> path, LogScope scope) {
         Object last = path.get(path.size() - 1);
@@ -217,7 +255,10 @@ public final class Declarations {
                         && Births.isTemporary(marked, scope.log));
         for (int depth = scope.depth; isSought && depth >= 0; depth--) {
             Object receiver = scope.log.scope(depth).actsFor();
-            if (receiver != null && path.addAll(PathSearch.holdersOf(last, receiver))) {
+            Field direct = receiver == null ? null : find(HOLDERS.get(receiver.getClass()).fields, receiver, last);
+            if (receiver != null && direct != null && DeclaredField.role(direct).isOnlyRolledBack()) {
+                return path.add(receiver); // The search follows no transient field.
+            } else if (receiver != null && path.addAll(PathSearch.holdersOf(last, receiver))) {
                 return true;
             }
         }

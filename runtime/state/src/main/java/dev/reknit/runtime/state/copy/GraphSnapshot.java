@@ -70,10 +70,10 @@ public final class GraphSnapshot extends Several {
      */
     private static final int MAX_PASSES = 100;
 
-    private final List<Saved<?, ?>> independent = new ArrayList<>();
+    private final List<Saved<?, ?>> independent;
 
     /** The tables, at first in reverse order of discovery. {@link #restore} reverses the list between its passes. */
-    private final List<Saved<?, ?>> dependent = new ArrayList<>();
+    private final List<Saved<?, ?>> dependent;
 
     private final List<Unsaved> unsaved;
     private final int objects;
@@ -91,8 +91,14 @@ public final class GraphSnapshot extends Several {
         this.unsaved = unsaved;
         this.objects = objects;
         this.all = inOrderOfDiscovery;
-        for (Saved<?, ?> each : inOrderOfDiscovery) {
-            (each.dependsOnOthers() ? dependent : independent).add(each);
+        int tables = 0;
+        for (int i = 0; i < all.size(); i++) {
+            tables += all.get(i).dependsOnOthers() ? 1 : 0;
+        }
+        this.independent = tables == 0 ? all : new ArrayList<>(all.size() - tables);
+        this.dependent = tables == 0 ? Collections.emptyList() : new ArrayList<>(tables);
+        for (int i = 0; tables > 0 && i < all.size(); i++) {
+            (all.get(i).dependsOnOthers() ? dependent : independent).add(all.get(i));
         }
         Collections.reverse(dependent);
     }
@@ -100,8 +106,12 @@ public final class GraphSnapshot extends Several {
     /** Enumerates the objects whose contents were saved. */
     @Override
     public void forEach(Consumer<Object> to) {
-        independent.forEach(each -> to.accept(each.object()));
-        dependent.forEach(each -> to.accept(each.object()));
+        for (int i = 0; i < independent.size(); i++) {
+            to.accept(independent.get(i).object());
+        }
+        for (int i = 0; i < dependent.size(); i++) {
+            to.accept(dependent.get(i).object());
+        }
     }
 
     /** Returns all contents, in order of discovery. */

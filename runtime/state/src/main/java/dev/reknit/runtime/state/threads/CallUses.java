@@ -176,7 +176,8 @@ public final class CallUses {
         // The services of a durable object are not state.
         boolean watchesServices = scope.opening && !InstanceLock.isDurable(scope.receiver());
         boolean beginsAboveFields = isRoot || scope.receiver() == null;
-        boolean isShared = isOpenToOtherThreads(holder, scope);
+        boolean hasSharedHolder = isOpenToOtherThreads(holder, scope);
+        boolean isShared = hasSharedHolder;
         boolean hasCopiedFields = false;
         for (int i = 0; !isShared && i < snapshot.contents().size(); i++) {
             Object object = snapshot.contents().get(i).object();
@@ -188,7 +189,7 @@ public final class CallUses {
                     || (traits.hasCalls() && !InstanceLock.of(object).isHeldByCurrentThread());
         }
         if (isShared || hasCopiedFields) {
-            watch(snapshot, /* onlyFields= */ !isShared);
+            watch(snapshot, /* onlyFields= */ !isShared, hasSharedHolder);
         }
     }
 
@@ -209,7 +210,7 @@ public final class CallUses {
     }
 
     /** Begins to watch the objects of a new snapshot, or only the woven ones and the arrays. */
-    private void watch(GraphSnapshot snapshot, boolean onlyFields) {
+    private void watch(GraphSnapshot snapshot, boolean onlyFields, boolean hasSharedHolder) {
         if (isOversized || (!onlyFields && watched.size() + SMALL < snapshot.objects())) {
             Map<Object, WatchedObject> fitting =
                     new IdentityHashMap<>(onlyFields ? 2 : watched.size() + snapshot.objects());
@@ -230,6 +231,7 @@ public final class CallUses {
         WatchedObject root = find(snapshot.root());
         if (root != null) {
             root.isRoot = true;
+            root.hasSharedHolder |= hasSharedHolder;
         }
     }
 

@@ -143,7 +143,7 @@ final class CopySeparation {
         if (!hasInternals || group.stream().noneMatch(each -> each.hasOwnChange(since))) {
             return;
         }
-        boolean isShared = group.stream().anyMatch(each -> each.traits.isConcurrent());
+        boolean isShared = group.stream().anyMatch(each -> each.traits.isConcurrent() || each.hasSharedHolder);
         boolean isLive = isShared && group.stream().anyMatch(each -> showsOtherThread(each, root, since));
         if (isLive) {
             group.forEach(each -> kept.add(each.object));

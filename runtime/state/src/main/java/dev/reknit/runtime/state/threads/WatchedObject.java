@@ -53,6 +53,9 @@ final class WatchedObject {
     /** The number of reads after which the call has neither written this object nor passed it as an operand. */
     int indirectReads;
 
+    /** Whether a snapshot has begun at this object, in a holder that is open to other threads. */
+    boolean hasSharedHolder;
+
     /** Whether a snapshot has begun at this object. */
     boolean isRoot;
 
