@@ -13,6 +13,7 @@ import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.TransientLog;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TypeRules;
@@ -258,7 +259,9 @@ public final class Declarations {
             Field direct = receiver == null ? null : find(HOLDERS.get(receiver.getClass()).fields, receiver, last);
             if (receiver != null && direct != null && DeclaredField.role(direct).isOnlyRolledBack()) {
                 return path.add(receiver); // The search follows no transient field.
-            } else if (receiver != null && path.addAll(PathSearch.holdersOf(last, receiver))) {
+            } else if (receiver != null
+                    && !TransientLog.isUnsaved(last)
+                    && path.addAll(PathSearch.holdersOf(last, receiver))) {
                 return true;
             }
         }
