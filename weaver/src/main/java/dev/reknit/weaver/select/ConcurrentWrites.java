@@ -147,7 +147,9 @@ final class ConcurrentWrites {
                                 .filter(each -> each.has(Opcodes.ACC_SYNCHRONIZED))
                                 .isPresent()
                         || writes.bodyOf(method).stream()
-                                .anyMatch(each -> (each.monitor != null && !(locksAtomic(each) && written(method).isEmpty()))
+                                .anyMatch(each -> (each.monitor != null
+                                                && !(locksAtomic(each)
+                                                        && written(method).isEmpty()))
                                         || each.use.owner().startsWith("java/util/concurrent/locks/")
                                         || (!each.use.isField()
                                                 && each.isOnThis()

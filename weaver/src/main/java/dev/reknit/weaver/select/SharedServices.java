@@ -136,7 +136,8 @@ record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<S
                 && type.fields().stream()
                         .anyMatch(each -> each.role().isRolledBack()
                                 && each.isFinal()
-                                && ConcurrentWrites.isConcurrent(each.descriptor().substring(1)));
+                                && ConcurrentWrites.isConcurrent(
+                                        each.descriptor().substring(1)));
     }
 
     private boolean synchronizes(ClassModel type) {

@@ -91,9 +91,7 @@ class ChangedKeysTest {
                         "own visit, 30: 0 30",
                         "own visit, 200: 0 200");
         assertThat(application.run(Setup.PLUGIN, "com.acme.LateLink", "owned"))
-                .containsExactly(
-                        "own visit, 30: 0 30",
-                        "own visit, 200: 0 200");
+                .containsExactly("own visit, 30: 0 30", "own visit, 200: 0 200");
     }
 
     @Test
@@ -106,8 +104,10 @@ class ChangedKeysTest {
                 "partner with a counter: [0 sales, 0 visits]",
                 "other's visit: [0 sales, 1 visits]",
                 "other's sale: [1 sales, 0 visits]");
-        assertThat(application.run(Setup.PLUGIN, "com.acme.Walks", "plain", "-ea")).isEqualTo(results);
-        assertThat(application.run(Setup.PLUGIN, "com.acme.Walks", "owned", "-ea")).isEqualTo(results.subList(0, 5));
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Walks", "plain", "-ea"))
+                .isEqualTo(results);
+        assertThat(application.run(Setup.PLUGIN, "com.acme.Walks", "owned", "-ea"))
+                .isEqualTo(results.subList(0, 5));
     }
 
     @Test

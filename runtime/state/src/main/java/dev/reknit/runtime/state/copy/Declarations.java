@@ -236,7 +236,8 @@ public final class Declarations {
     }
 
     /** Returns an object and its holders, as far as a copy knows them. */
-    private static List<Object> knownPath(Object object, Capture.@Nullable Found referrer, @Nullable Object rootHolder) {
+    private static List<Object> knownPath(
+            Object object, Capture.@Nullable Found referrer, @Nullable Object rootHolder) {
         List<Object> path = new ArrayList<>(List.of(object));
         for (Capture.Found each = referrer; each != null; each = each.referrer()) {
             path.add(each.object());
