@@ -135,6 +135,9 @@ public final class Declarations {
         if (origin == Origin.METER && around != Verdict.DURABLE) {
             return Verdict.SERVICE;
         } else if (origin == Origin.METER && !scope.log.births.mayBeReplayed()) { // A logged command must not fail.
+            if (rootHolder instanceof Marked && within(rootHolder) != Verdict.DURABLE) {
+                return Verdict.SERVICE; // A durable call has read it from an object that is not saved.
+            }
             return isDeclaredAsData(object, referrer, rootHolder, scope) ? Verdict.OWNED : around;
         } else if (around.compareTo(Verdict.DECLARED) >= 0 || origin == Origin.JDK) {
             return around;
@@ -207,7 +210,8 @@ public final class Declarations {
 
     /**
      * Asks about an object that even a durable object does not own without a declaration: a meter, or an ambiguous
-     * object behind a transient field. Returns false if there is no field of the application to declare.
+     * object behind a transient field. Returns false if there is no field of the application to declare, or if the
+     * meter is not saved.
      *
      * @throws StateCaptureException if there is one, and it is not declared
      */
@@ -229,7 +233,9 @@ public final class Declarations {
                 nearest = nearest == null ? field : nearest;
             }
         }
-        if (nearest != null) {
+        if (nearest != null
+                && (scope.layouts().originOf(object.getClass()) != Origin.METER
+                        || path.stream().anyMatch(each -> within(each) == Verdict.DURABLE))) {
             throw question(object, nearest);
         }
         return false;
