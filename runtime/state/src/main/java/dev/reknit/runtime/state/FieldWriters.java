@@ -92,13 +92,8 @@ public final class FieldWriters {
         earlier.put(object, new Earlier(before == null ? plain : plain | before.fields, log.mark()));
     }
 
-    static boolean isOtherThread(int writer) {
+    private static boolean isOtherThread(int writer) {
         return writer != 0 && writer != thisThread();
-    }
-
-    /** Returns whether a rollback on this thread keeps the writes of a thread. */
-    static boolean keepsWriteOf(int writer) {
-        return Separation.IS_ON && isOtherThread(writer);
     }
 
     public static int thisThread() {
@@ -177,7 +172,7 @@ public final class FieldWriters {
     }
 
     private boolean mayRestore(int field, int plain, int writer) {
-        if (keepsWriteOf(writer)) {
+        if (Separation.IS_ON && isOtherThread(writer)) {
             // A write can race with the reset of its bit. So a field without either bit is left too, unless the call
             // may have written it by reflection.
             foreign |= WriteEvidence.of(log).uses.hasPassedWoven() ? plain : plain | ~own;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.OwnsState;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.state.copy.CaptureLayouts;
+import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class TransientLog {
     /** Called before code that logs nothing writes a transient field. */
     public static void assigning(@Nullable Object holder, String name) {
         if (holder instanceof Tracked tracked) {
-            int unused = tracked.reknit$assigned(name, FieldWriters.thisThread());
+            int unused = tracked.reknit$assigned(name, thisThread());
         }
     }
 
@@ -65,10 +66,10 @@ public final class TransientLog {
 
     private static void write(
             Object holder, @Nullable Object reference, long bits, Class<?> owner, String name, @Nullable UndoLog log) {
-        int writer = holder instanceof Tracked tracked ? tracked.reknit$assigned(name, FieldWriters.thisThread()) : 0;
+        int writer = holder instanceof Tracked tracked ? tracked.reknit$assigned(name, thisThread()) : 0;
         if (log != null && holder instanceof Marked marked && !log.births.isNewElseNote(marked)) {
             log.begin(/* moreReferences= */ 5, /* moreNumbers= */ 2);
-            log.put(FieldWriters.isOtherThread(writer) ? AFTER_OTHER_THREAD : null);
+            log.put(isOtherThread(writer) ? AFTER_OTHER_THREAD : null);
             log.put(reference);
             log.put(name);
             log.put(owner);
@@ -77,6 +78,14 @@ public final class TransientLog {
             log.put(writer);
             log.endChange(FIELD);
         }
+    }
+
+    private static int thisThread() {
+        return (int) Thread.currentThread().getId();
+    }
+
+    private static boolean isOtherThread(int writer) {
+        return writer != 0 && writer != thisThread();
     }
 
     /**
@@ -105,7 +114,7 @@ public final class TransientLog {
             if (!field.isAnnotationPresent(OwnsState.class) && (layouts.isService(old) || layouts.isService(now))) {
                 return;
             }
-            if (!isOverwritten(holder, name, formerWriter)) {
+            if (!isOverwritten(holder, field.getDeclaringClass(), name, formerWriter)) {
                 field.set(holder, old);
             } else if (old != null && (isPrimitive ? !old.equals(now) : old != now)) {
                 // Without an old value, the call has only filled the field, and the later assignment wins.
@@ -114,10 +123,10 @@ public final class TransientLog {
         }
 
         /** Returns whether another thread has assigned a field since this one. If not, restores its former writer. */
-        private static boolean isOverwritten(Object holder, String name, int formerWriter) {
+        private static boolean isOverwritten(Object holder, Class<?> declarer, String name, int formerWriter) {
             if (holder instanceof Tracked tracked) {
                 int last = tracked.reknit$assigned(name, formerWriter);
-                if (FieldWriters.keepsWriteOf(last)) {
+                if (isOtherThread(last) && ThreadWrites.hasUseBarriers(declarer)) {
                     int unused = tracked.reknit$assigned(name, last);
                     return true;
                 }
