@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param subtypes returns the known direct subtypes of a type
  */
 record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<String, Set<String>> subtypes) {
-    /** Rejects the meters of a durable class. It would save them, so a rollback would reset their counts of failures. */
+    /** Rejects the meters that a durable class would save. A rollback would reset their counts of failures. */
     static void checkSavedMeters(Subject at, Problems problems) {
         for (FieldModel field : at.type().fields()) {
             String held = undeclaredType(field, at);
