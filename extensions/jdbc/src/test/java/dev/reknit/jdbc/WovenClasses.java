@@ -19,6 +19,10 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 /** Loads the classes of a package, woven as in an application's build. */
 public final class WovenClasses extends URLClassLoader {
     private static final String PACKAGE = "dev.reknit.jdbc.woven.";
+
+    /** A system property with the prefix of the classes to weave, for a release that rejects some of the others. */
+    public static final String ONLY = "woven.only";
+
     static final Path WOVEN = weave();
 
     private final UnaryOperator<String> edit;
@@ -91,7 +95,9 @@ public final class WovenClasses extends URLClassLoader {
             Files.createDirectories(some.resolve(folder));
             try (Stream<Path> files = Files.list(classes.resolve(folder))) {
                 for (Path each : files.toList()) {
-                    Files.copy(each, some.resolve(folder).resolve(each.getFileName()));
+                    if (each.getFileName().toString().startsWith(System.getProperty(ONLY, ""))) {
+                        Files.copy(each, some.resolve(folder).resolve(each.getFileName()));
+                    }
                 }
             }
             new Plugin.Engine.Default()

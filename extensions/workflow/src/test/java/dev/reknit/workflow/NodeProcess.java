@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The test's side of a {@link WorkflowNode}. */
@@ -49,6 +50,16 @@ public final class NodeProcess {
                 || Thread.currentThread().isInterrupted());
         assertThat(lines(prefix)).as("%s in %s", prefix, output).hasSizeGreaterThanOrEqualTo(count);
         return lines(prefix);
+    }
+
+    /** Waits for a condition, and fails if the process ends first. */
+    public void until(BooleanSupplier condition) {
+        StoreFixture.until(() -> {
+            assertThat(reader.isAlive() && !Thread.currentThread().isInterrupted())
+                    .as("still running, with the output %s", output)
+                    .isTrue();
+            return condition.getAsBoolean();
+        });
     }
 
     List<String> lines(String prefix) {

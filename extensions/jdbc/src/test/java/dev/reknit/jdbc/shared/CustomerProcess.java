@@ -20,6 +20,7 @@ final class CustomerProcess {
         System.setProperty("reknit.store.default.type", "jdbc");
         System.setProperty("reknit.store.default.shared", "on");
         System.setProperty("reknit.store.default.url", arguments[0]);
+        System.setProperty(WovenClasses.ONLY, "PlainCustomer");
         Class<?> type = WovenClasses.load("PlainCustomer");
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
                 .lines()

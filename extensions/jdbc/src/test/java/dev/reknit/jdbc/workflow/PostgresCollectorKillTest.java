@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The suite in a shared store. A lease takes an hour of virtual time. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
@@ -44,13 +45,14 @@ class PostgresCollectorKillTest extends CollectorKillSuite {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void processesOfTheLastReleaseAndOfThisBuild_loseAndRepeatNoEvent() throws Exception {
+    void processesOfTheLastReleaseAndOfThisBuild_loseAndRepeatNoEvent(@TempDir Path folder) throws Exception {
         Path node = Path.of(CollectorNode.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        String released = LastRelease.classPath() + File.pathSeparator + node;
+        Path source = Path.of("../workflow/src/test/java/dev/reknit/workflow/CollectorNode.java");
+        String released = LastRelease.withWoven(LastRelease.classPath() + File.pathSeparator + node, source, folder);
         sendUnderKills(1_000, 2, List.of(released, System.getProperty("java.class.path")));
     }
 }
