@@ -70,14 +70,21 @@ final class UndeclaredIdempotency {
         Search search = step != null ? Search.EFFECTS_OF_STEP : Search.EFFECTS_OF_BODY;
         String callee =
                 calls().findEffectOnOtherThread(ReachedCalls.use(type, plan.method()), /* isLazy= */ false, search);
-        if (callee != null) {
-            Applied recorded = step != null ? step : Objects.requireNonNull(plan.applied(PolicyAnnotation.WORKFLOW));
+        if (callee == null) {
+            return;
+        }
+        Applied recorded = step != null ? step : Objects.requireNonNull(plan.applied(PolicyAnnotation.WORKFLOW));
+        Subject subject = new Subject(type, plan.method(), null, recorded.values(), index);
+        if (step != null) {
             problems.error(
-                    new Subject(type, plan.method(), null, recorded.values(), index),
-                    "may repeat " + callee + ", which is not idempotent and may start on another thread, after a crash; "
-                            + (step != null
-                                    ? "add @Idempotent(false), or @Idempotent if executing the step twice is safe"
-                                    : "call it in a @Step with @Idempotent(false)"));
+                    subject,
+                    "may repeat " + callee + ", which is not idempotent and may start on another thread, after a crash;"
+                            + " add @Idempotent(false), or @Idempotent if executing the step twice is safe");
+        } else {
+            problems.error(
+                    subject,
+                    "may repeat " + callee + ", which is not idempotent and may start on another thread, in a replay;"
+                            + " call it in a @Step with @Idempotent(false)");
         }
     }
 

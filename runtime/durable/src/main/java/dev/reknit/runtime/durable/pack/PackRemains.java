@@ -168,9 +168,7 @@ public final class PackRemains {
             return 0;
         }
         int intact = stretches.stream().mapToInt(Stretch::blocks).sum();
-        return index == null
-                ? Integer.MAX_VALUE
-                : Math.max(1, entries * (index.blocks() - intact) / index.blocks());
+        return index == null ? Integer.MAX_VALUE : Math.max(1, entries * (index.blocks() - intact) / index.blocks());
     }
 
     public long maxEntries() {

@@ -103,7 +103,10 @@ class PackIndexTest {
         Snapshot snapshot = store.writeSnapshot(position, output -> fill(output, ENTRIES));
         Pack earlier = open(snapshot, SMALL_HEAP);
         try (RandomAccessFile file = new RandomAccessFile(
-                folder.resolve("store").resolve(Snapshot.file(snapshot.number())).toFile(), "rw")) {
+                folder.resolve("store")
+                        .resolve(Snapshot.file(snapshot.number()))
+                        .toFile(),
+                "rw")) {
             file.seek(snapshot.bytes() * 5 / 6);
             file.writeLong(-1);
         }
@@ -187,12 +190,11 @@ class PackIndexTest {
                         NAMES,
                         each -> new Pack(access, each));
                 var salvaged = PackRemains.of(access, merged.snapshots().get(0)).entries();
-                System.out.println(Stream.generate(salvaged)
-                                .takeWhile(Objects::nonNull)
-                                .count()
-                        + " entries, of which the last is "
-                        + Objects.requireNonNull(merged.find(identity(2 * 59_999)))
-                                .number());
+                System.out.println(
+                        Stream.generate(salvaged).takeWhile(Objects::nonNull).count()
+                                + " entries, of which the last is "
+                                + Objects.requireNonNull(merged.find(identity(2 * 59_999)))
+                                        .number());
             }
         }
     }
