@@ -96,7 +96,7 @@ record WovenPolicies(
                 (Boolean) passed[5]);
     }
 
-    /** Returns whether the JVM has started an agent, since only then does it know the package of its instrumentation. */
+    /** Returns whether the JVM has started an agent; only then has it loaded the package of its instrumentation. */
     @SuppressWarnings("deprecation") // No other method finds a package of the bootstrap loader.
     private static boolean hasAgent() {
         return Package.getPackage("sun.instrument") != null;

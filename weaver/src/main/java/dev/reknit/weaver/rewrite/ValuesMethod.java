@@ -25,9 +25,10 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the method that returns the values of a guarded method's annotations; the runtime's {@code WovenPolicies} shows
- * it as Java. Every method with attempts gets one, so that a hot swap that changes annotations adds no member. The values
- * are not in the class initializer, where each class would be loaded early, and an absent one would fail all methods.
+ * Writes the method that returns the values of a guarded method's annotations; the runtime's {@code WovenPolicies}
+ * shows it as Java. Every method with attempts gets one, so that a hot swap that changes annotations adds no member.
+ * The values are not in the class initializer, where each class would be loaded early, and an absent one would fail all
+ * methods.
  */
 final class ValuesMethod {
     /** Three nested arrays, each with its copy and an index, and a {@code long}. */

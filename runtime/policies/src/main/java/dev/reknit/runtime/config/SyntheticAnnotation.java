@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * An annotation that is created from values at run time. It equals a written one with the same values, as
  * {@link Annotation#equals} requires. Immutable, except for a {@link #recorder}.
  *
- * <p>The common policies have subclasses in {@link PlainAnnotations}, which also lists their defaults and units, so that
- * the JDK parses no annotation and generates no class. Any other annotation is a proxy with this class as its handler.
+ * <p>The common policies have subclasses in {@link PlainAnnotations}, which also lists their defaults and units, so
+ * that the JDK parses no annotation and generates no class. Any other annotation is a proxy whose handler is an
+ * instance of this class.
  *
  * @hidden Internal; not part of the API.
  */
