@@ -108,6 +108,7 @@
                         <include>dev.reknit.runtime.EditingAgentTest</include>
                         <include>dev.reknit.runtime.LateUseTest</include>
                         <include>dev.reknit.runtime.ListenableFutureTest</include>
+                        <include>dev.reknit.runtime.PendingCallTest</include>
                         <include>dev.reknit.runtime.SecretsInEventsTest</include>
                         <include>dev.reknit.runtime.SetupErrorsTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>

@@ -6,6 +6,11 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
+import io.github.resilience4j.timelimiter.TimeLimiter;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Supplier;
 
 /** The policies of Resilience4j, with the settings of Reknit's annotations. */
 final class PeerPolicies {
@@ -22,4 +27,20 @@ final class PeerPolicies {
 
     final Bulkhead bulkhead =
             Bulkhead.of("call", BulkheadConfig.custom().maxConcurrentCalls(10).build());
+
+    /** Guards a method that returns a stage, with or without a timeout of five seconds. */
+    Supplier<CompletionStage<String>> decorate(Supplier<CompletionStage<String>> method, boolean timesOut) {
+        // Without this policy, each cancelled timeout would stay in the queue until it is due.
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task);
+            thread.setDaemon(true);
+            return thread;
+        });
+        timer.setRemoveOnCancelPolicy(true);
+        Supplier<CompletionStage<String>> inner = Bulkhead.decorateCompletionStage(bulkhead, method);
+        if (timesOut) {
+            inner = TimeLimiter.of(Duration.ofSeconds(5)).decorateCompletionStage(timer, inner);
+        }
+        return Retry.decorateCompletionStage(retry, timer, breaker.decorateCompletionStage(inner));
+    }
 }

@@ -1,10 +1,7 @@
 package dev.reknit.benchmarks.pending;
 
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
-import java.util.Arrays;
+import dev.reknit.benchmarks.report.Turns;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
@@ -15,8 +12,8 @@ import java.util.function.Supplier;
 public final class PendingCalls {
     static final String ANSWER = "answer";
 
-    private static final int CALLS_PER_ROUND = 50_000;
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static final int COLUMNS = 4;
+    private static final int CALLS_PER_ROUND = 20_000;
 
     private PendingCalls() {}
 
@@ -27,44 +24,32 @@ public final class PendingCalls {
      */
     public static void main(String[] arguments) {
         int rounds = Integer.parseInt(arguments[0]);
-        System.out.println("| ns for a call / bytes | unguarded | Reknit | Resilience4j |\n|---|--:|--:|--:|");
+        System.out.println("| ns for a call / bytes | unguarded | Reknit | Resilience4j | SmallRye |");
+        System.out.println("|---|--:|--:|--:|--:|");
         compare(
                 "`CompletionStage`",
                 rounds,
-                List.of(new Stages.Unguarded(), new Stages.Reknit(), new Stages.Resilience4j()));
+                List.of(
+                        new Stages.Unguarded(),
+                        new Stages.Reknit(),
+                        new Stages.Resilience4j(/* timesOut= */ false),
+                        new Stages.SmallRye(/* timesOut= */ false)));
+        compare(
+                "the same with a timeout, `@Resilient`",
+                rounds,
+                List.of(
+                        new Stages.Unguarded(),
+                        new Stages.Preset(),
+                        new Stages.Resilience4j(/* timesOut= */ true),
+                        new Stages.SmallRye(/* timesOut= */ true)));
+        compare("`Mono`", rounds, List.of(new Monos.Unguarded(), new Monos.Reknit(), new Monos.Resilience4j()));
         compare("`Single`", rounds, List.of(new Singles.Unguarded(), new Singles.Reknit(), new Singles.Resilience4j()));
+        compare("`Uni`", rounds, List.of(new Unis.Unguarded(), new Unis.Reknit(), new Unis.Resilience4j()));
+        System.exit(0); // SmallRye's threads would keep the process alive.
     }
 
     private static void compare(String title, int rounds, List<Supplier<String>> contenders) {
-        long[][] nanos = new long[contenders.size()][rounds];
-        long[][] bytes = new long[contenders.size()][rounds];
-        for (int round = 0; round < rounds; round++) {
-            for (int i = 0; i < contenders.size(); i++) {
-                long bytesBefore = THREADS.getCurrentThreadAllocatedBytes();
-                long nanosBefore = THREADS.getCurrentThreadCpuTime();
-                call(contenders.get(i));
-                nanos[i][round] = THREADS.getCurrentThreadCpuTime() - nanosBefore;
-                bytes[i][round] = THREADS.getCurrentThreadAllocatedBytes() - bytesBefore;
-            }
-        }
-        StringBuilder row = new StringBuilder("| " + title + " |");
-        for (int i = 0; i < contenders.size(); i++) {
-            row.append(String.format(Locale.ROOT, " %,d / %,d |", perCall(nanos[i]), perCall(bytes[i])));
-        }
-        System.out.println(row);
-    }
-
-    private static void call(Supplier<String> contender) {
-        for (int i = 0; i < CALLS_PER_ROUND; i++) {
-            if (!contender.get().equals(ANSWER)) {
-                throw new IllegalStateException(contender.getClass().getName() + " has not delivered its result");
-            }
-        }
-    }
-
-    private static long perCall(long[] rounds) {
-        long[] measured = Arrays.copyOfRange(rounds, rounds.length / 2, rounds.length);
-        Arrays.sort(measured);
-        return measured[measured.length / 2] / CALLS_PER_ROUND;
+        String row = new Turns(rounds, CALLS_PER_ROUND, ANSWER).compare(title, contenders);
+        System.out.println(row + " |".repeat(COLUMNS - contenders.size()));
     }
 }

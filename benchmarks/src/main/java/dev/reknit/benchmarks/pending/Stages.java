@@ -3,10 +3,12 @@ package dev.reknit.benchmarks.pending;
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Retry;
+import dev.reknit.preset.Resilient;
+import io.smallrye.faulttolerance.api.TypedGuard;
+import jakarta.enterprise.util.TypeLiteral;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
 /** Calls of a method that returns a pending stage, which the caller then completes. */
@@ -45,23 +47,55 @@ abstract class Stages implements Supplier<String> {
         }
     }
 
+    static final class Preset extends Stages {
+        @Override
+        @Resilient
+        CompletionStage<String> call() {
+            return send();
+        }
+    }
+
     static final class Resilience4j extends Stages {
-        private final PeerPolicies peer = new PeerPolicies();
+        private final Supplier<CompletionStage<String>> decorated;
 
-        /** Starts no thread, since no attempt fails. */
-        private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-
-        private final Supplier<CompletionStage<String>> decorated =
-                io.github.resilience4j.retry.Retry.decorateCompletionStage(
-                        peer.retry,
-                        timer,
-                        peer.breaker.decorateCompletionStage(
-                                io.github.resilience4j.bulkhead.Bulkhead.decorateCompletionStage(
-                                        peer.bulkhead, this::send)));
+        Resilience4j(boolean timesOut) {
+            decorated = new PeerPolicies().decorate(this::send, timesOut);
+        }
 
         @Override
         CompletionStage<String> call() {
             return decorated.get();
+        }
+    }
+
+    static final class SmallRye extends Stages {
+        private final TypedGuard<CompletionStage<String>> guard;
+        private final Supplier<CompletionStage<String>> method = this::send;
+
+        SmallRye(boolean timesOut) {
+            TypedGuard.Builder<CompletionStage<String>> builder = TypedGuard.create(
+                            new TypeLiteral<CompletionStage<String>>() {})
+                    .withRetry()
+                    .maxRetries(3)
+                    .jitter(0, ChronoUnit.MILLIS)
+                    .done()
+                    .withCircuitBreaker()
+                    .requestVolumeThreshold(20)
+                    .done()
+                    .withBulkhead()
+                    .limit(10)
+                    .done();
+            guard = (timesOut
+                            ? builder.withTimeout()
+                                    .duration(5, ChronoUnit.SECONDS)
+                                    .done()
+                            : builder)
+                    .build();
+        }
+
+        @Override
+        CompletionStage<String> call() {
+            return guard.get(method);
         }
     }
 }

@@ -39,6 +39,9 @@ final class AttemptStages {
      */
     private @Nullable Object attemptToken;
 
+    /** Whether the next future counts as having no dependents, because its only one was a {@link PendingCall}. */
+    private boolean wasUnobserved;
+
     AttemptStages(Run run, Way way) {
         this.run = run;
         this.way = way;
@@ -53,6 +56,20 @@ final class AttemptStages {
         starter = work;
         restFinder = rest;
         callersExecutor = adapter.callersExecutor();
+    }
+
+    /** Takes over from a pending call, whose subscription has no executor and already holds the caller's stage. */
+    void resume(PendingCall call) {
+        LazyCall<Object> subscription = call.subscription;
+        callersStage = call;
+        kind = subscription == null ? null : subscription.adapter;
+        starter = subscription;
+        wasUnobserved = call.wasUnobserved;
+    }
+
+    @Nullable
+    PendingCall pending() {
+        return callersStage instanceof PendingCall call ? call : null;
     }
 
     @Nullable
@@ -87,6 +104,7 @@ final class AttemptStages {
         // attempt, so it runs with the attempt's mark, which counts nested non-idempotent calls.
         try (AttemptMark.Binding ignored = run.repeats().continueMemberAttempt()) {
             Object followed = copyIfNeeded(result);
+            wasUnobserved = false;
             if (kind != null
                     && starter != null
                     && followed != null
@@ -149,7 +167,7 @@ final class AttemptStages {
             return true;
         }
         boolean needsOutcome = way.hasCloseableValues() || (work != null && !future.isDone());
-        return needsOutcome && future.getClass() == CompletableFuture.class && future.getNumberOfDependents() == 0;
+        return needsOutcome && (wasUnobserved || Stages.isUnobserved(future));
     }
 
     /** Returns the work that continues after a value, such as the rest of a stream; null if there is none. */

@@ -9,7 +9,6 @@ import dev.reknit.runtime.internal.AttemptStack;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +59,10 @@ public final class CapturedContext {
         return environment;
     }
 
+    Deadline deadline() {
+        return deadline;
+    }
+
     /** A task that returns a result. */
     @FunctionalInterface
     public interface Task {
@@ -95,15 +98,26 @@ public final class CapturedContext {
     }
 
     private @Nullable Object runWrapped(Task task) {
-        AtomicReference<@Nullable Object> result = new AtomicReference<>();
-        Runnable body = () -> {
+        WrappedTask body = new WrappedTask(task);
+        context.wrap(body).run();
+        return body.result;
+    }
+
+    private static final class WrappedTask implements Runnable {
+        private final Task task;
+        private @Nullable Object result;
+
+        WrappedTask(Task task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
             try {
-                result.set(task.run());
+                result = task.run();
             } catch (Throwable failure) {
                 throw Gate.undeclared(failure);
             }
-        };
-        context.wrap(body).run();
-        return result.get();
+        }
     }
 }

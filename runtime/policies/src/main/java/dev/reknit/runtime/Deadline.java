@@ -105,6 +105,11 @@ public final class Deadline {
         return new Deadline(environment, environment.watch().endNanos(ticket));
     }
 
+    /** Returns the deadline at a time of the environment's clock. */
+    static Deadline at(Environment environment, long nanos) {
+        return new Deadline(environment, nanos);
+    }
+
     /** Returns the earlier of this deadline and the given deadline. */
     Deadline or(Deadline other) {
         if (environment == null || other.environment == null) {

@@ -40,8 +40,42 @@ record DeferredCall(
     }
 
     @Override
+    @SuppressWarnings("unchecked") // PendingCall checks the type of the result.
     public CompletableFuture<@Nullable Object> make(Function<Object, ? extends CompletionStage<?>> work) {
-        return make(work, value -> null);
+        Way direct = work instanceof LazyCall<?> subscription && PendingCall.suits(subscription)
+                ? way.ofSubscription()
+                : null;
+        return direct == null ? make(work, value -> null) : makeOnFastPath(direct, (LazyCall<Object>) work);
+    }
+
+    /** Makes the first attempt as the wrapper of a method that returns a stage does. */
+    private CompletableFuture<@Nullable Object> makeOnFastPath(Way direct, LazyCall<Object> subscription) {
+        PendingPath path = direct.pendingPath();
+        long[] tickets = path.newTickets();
+        Object result;
+        try {
+            path.enter(tickets, self, arguments);
+            result = body == null ? way.method().body().invoke(self, arguments) : body.make();
+        } catch (Throwable failure) {
+            int timedFor = failure instanceof Detour detour ? detour.timedFor : 0;
+            return driver(direct, tickets, subscription, timedFor).failed(failure);
+        }
+        PendingCall pending = PendingCall.begin(direct, tickets, result, self, arguments, body, subscription);
+        return pending != null
+                ? pending
+                : driver(direct, tickets, subscription, /* timedFor= */ 0).follow(result);
+    }
+
+    private StageDriver driver(Way direct, long[] tickets, LazyCall<Object> subscription, int timedFor) {
+        Run run;
+        try {
+            run = new Run(direct, self, arguments, tickets, body, timedFor);
+        } catch (VirtualMachineError outOfSpace) {
+            direct.leave(tickets, self, arguments);
+            throw outOfSpace;
+        }
+        run.stages().deferBy(kind, subscription, /* rest= */ null);
+        return new StageDriver(run);
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.repeat.AttemptMark;
-import dev.reknit.runtime.repeat.FirstAttempts;
 import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
 import java.nio.Buffer;
@@ -442,14 +441,13 @@ public final class Gate {
             @Nullable Object stage,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        Way found = callWay == null ? lookUpWay(self) : callWay;
+        Way found = callWay == null ? way(self) : callWay;
         // A null stage counts as a success, and without tickets no admission is waiting for the outcome.
         boolean isFinished = stage == null && tickets == null;
         if (isFinished || found.plan().isEmpty()) {
             return stage;
         }
-        return new StageDriver(new Run(found, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0))
-                .follow(stage);
+        return StageDriver.follow(found, tickets, stage, self, arguments, /* body= */ null);
     }
 
     /** Handles a first attempt of an asynchronous method that threw or was rejected; see {@link #staged}. */

@@ -23,13 +23,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Internal; not part of the API.
  */
-public final class GuardedStage extends DependentStage<Object> {
-    private final Runnable onAbandoned;
+public class GuardedStage extends DependentStage<Object> {
     private final CapturedContext context;
+
+    /** See {@link #onAbandoned(Runnable)}. */
+    private Runnable onAbandoned = () -> {};
+
     // The current step of the call: a delay, an attempt, or the wait for an admission. Guarded by this.
     private @Nullable Cancellable currentDelay;
     private @Nullable CompletionStage<?> currentAttempt;
     private @Nullable CompletionStage<?> currentAdmission;
+
+    /** Whether the caller has ended the current step, and so misses those that begin later. Guarded by this. */
+    private boolean hasEndedStep;
 
     /** The latest attempt that was passed to {@link #recordFuture}; null if there is none. */
     private volatile @Nullable FutureStage lastFuture;
@@ -37,13 +43,31 @@ public final class GuardedStage extends DependentStage<Object> {
     /**
      * Creates the stage of a call.
      *
-     * @param onAbandoned runs when an attempt or delay ends after this stage is done; at most once for each
+     * @param token a new object, by which dependent stages identify this call
      */
-    GuardedStage(CapturedContext carried, Runnable onAbandoned) {
-        // A new token, by which dependent stages identify this call.
-        super(/* origin= */ new Object());
+    GuardedStage(CapturedContext carried, Object token) {
+        super(/* origin= */ token);
         this.context = carried;
-        this.onAbandoned = onAbandoned;
+    }
+
+    /**
+     * Sets the action that runs when an attempt or delay ends after this stage is done; at most once for each. Call it
+     * before the first step.
+     */
+    final void onAbandoned(Runnable action) {
+        onAbandoned = action;
+    }
+
+    /** Gives the call a driver and a current step, if it has none yet. */
+    void wake() {}
+
+    final CapturedContext context() {
+        return context;
+    }
+
+    /** Returns the value of this stage, which the caller may have completed itself; null if it has none. */
+    final @Nullable Object received() {
+        return isCompletedExceptionally() ? null : getNow(null);
     }
 
     /** Continues the call after a delay, on a thread of the scheduler. */
@@ -113,14 +137,14 @@ public final class GuardedStage extends DependentStage<Object> {
         return failed;
     }
 
-    /** Completes the call with its final value. */
-    public void succeed(@Nullable Object value) {
-        super.complete(value);
+    /** Completes the call with its final value. Returns false if the caller has ended it before. */
+    public boolean succeed(@Nullable Object value) {
+        return super.complete(value);
     }
 
-    /** Completes the call with its final failure. */
-    public void fail(Throwable failure) {
-        super.completeExceptionally(failure);
+    /** Completes the call with its final failure. Returns false if the caller has ended it before. */
+    public boolean fail(Throwable failure) {
+        return super.completeExceptionally(failure);
     }
 
     @Override
@@ -152,12 +176,14 @@ public final class GuardedStage extends DependentStage<Object> {
 
     /** Records the current step, and cancels it if the caller has cancelled this stage meanwhile. */
     void beginStep(@Nullable CompletionStage<?> attempt, @Nullable CompletionStage<?> admission) {
+        boolean isMissed;
         synchronized (this) {
             currentDelay = null;
             currentAttempt = attempt;
             currentAdmission = admission;
+            isMissed = hasEndedStep;
         }
-        if (isCancelled()) {
+        if (isMissed && isCancelled()) {
             Stages.cancel(attempt, true);
             Stages.cancel(admission, true);
         }
@@ -168,10 +194,12 @@ public final class GuardedStage extends DependentStage<Object> {
      * because that may run the application's code.
      */
     private void endCurrentStep(Consumer<@Nullable CompletionStage<?>> endAttempt) {
+        wake();
         Cancellable delay;
         CompletionStage<?> attempt;
         CompletionStage<?> admission;
         synchronized (this) {
+            hasEndedStep = true;
             delay = currentDelay;
             attempt = currentAttempt;
             admission = currentAdmission;
@@ -196,11 +224,15 @@ public final class GuardedStage extends DependentStage<Object> {
     /** Runs the next step in the call's context, or {@code onAbandoned} if this stage is done. */
     void resumeHere(Runnable next) {
         Runnable step = isDone() ? onAbandoned : next;
+        runInContext(() -> {
+            step.run();
+            return null;
+        });
+    }
+
+    final void runInContext(CapturedContext.Task task) {
         try {
-            context.run(() -> {
-                step.run();
-                return null;
-            });
+            context.run(task);
         } catch (Throwable broken) {
             // Fail the stage. Otherwise the failure would be lost, and the caller would wait forever.
             fail(broken);

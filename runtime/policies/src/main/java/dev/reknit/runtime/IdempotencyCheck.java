@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.TicketTransfer;
+
 /**
  * The only policy of a method that declares its idempotency and nothing else. It gives the method a plan, without which
  * a non-idempotent call could not mark its enclosing calls as unsafe to repeat.
@@ -8,6 +10,11 @@ final class IdempotencyCheck implements Policy {
     @Override
     public String name() {
         return "Idempotent";
+    }
+
+    @Override
+    public TicketTransfer transfer() {
+        return TicketTransfer.PLAIN;
     }
 
     @Override

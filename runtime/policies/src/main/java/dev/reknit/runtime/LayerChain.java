@@ -112,15 +112,22 @@ final class LayerChain {
         this.firstLeft = outermostWith(Admission.LEFT, way, tickets);
         this.current = layers.length - 1;
         this.innermostEntered = innermostOfFirstAttempt();
-        this.belongsToCallersTransaction =
-                ContainerTransactions.OPEN.isEmpty() || !plan.callsAgain() ? null : joinedTransactions(run, body);
+        PendingCall pending = run.pending();
+        if (pending != null) {
+            this.belongsToCallersTransaction = pending.belongsToCallersTransaction;
+        } else {
+            this.belongsToCallersTransaction = ContainerTransactions.OPEN.isEmpty() || !plan.callsAgain()
+                    ? null
+                    : joinedTransactions(run.self(), run.method(), body);
+        }
     }
 
     /** Returns the value of {@link #belongsToCallersTransaction}, combined from the transactions of all containers. */
-    private static @Nullable Predicate<Throwable> joinedTransactions(Run run, @Nullable Attempt body) {
+    static @Nullable Predicate<Throwable> joinedTransactions(
+            @Nullable Object self, Guarded method, @Nullable Attempt body) {
         Predicate<Throwable> any = null;
         for (ContainerTransactions each : ContainerTransactions.OPEN) {
-            Predicate<Throwable> own = each.joinedBy(run.self(), run.method().method(), body);
+            Predicate<Throwable> own = each.joinedBy(self, method.method(), body);
             if (own != null) {
                 any = any == null ? own : any.or(own);
             }

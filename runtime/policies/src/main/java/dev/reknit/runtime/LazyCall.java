@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription to a guarded lazy result. It receives the stage of its call before the first attempt, so it can
+ * One subscription to a guarded lazy result. It receives the stage of its call before any work starts, so it can
  * notify its subscriber, and be cancelled, while an attempt still occupies the subscribing thread. Thread-safe.
  *
  * @param <T> the type of the method's results, which {@link #apply} turns into {@link LazyStage}s unless their value is
@@ -79,8 +79,13 @@ public abstract class LazyCall<T>
 
     /** Receives the stage of the call. */
     final void follow(CompletableFuture<?> stage) {
-        call = stage;
         var unused = stage.whenComplete(this);
+        hold(stage);
+    }
+
+    /** Receives the stage of a call that passes its outcome to {@link #accept} itself. */
+    final void hold(CompletableFuture<?> stage) {
+        call = stage;
         if (cancelled) {
             stage.cancel(true);
         }

@@ -23,6 +23,9 @@ public abstract class LazyStage extends CompletableFuture<@Nullable Object> {
     private @Nullable AttemptMark mark;
     private AdmittedAttempt[] admitted = AdmittedAttempt.NONE;
 
+    /** The call that receives the outcome, at less cost than a dependent stage; null if there is none. */
+    private @Nullable PendingCall pending;
+
     /** Cancels the work in the caller's context; null for the cancelling thread. */
     private @Nullable Executor executor;
 
@@ -51,6 +54,29 @@ public abstract class LazyStage extends CompletableFuture<@Nullable Object> {
         deadline = limit;
         mark = attempt;
         admitted = admissions;
+    }
+
+    /** Passes the outcome of the work to a call. Call it before the start. */
+    final void reportTo(PendingCall call) {
+        pending = call;
+    }
+
+    @Override
+    public boolean complete(@Nullable Object value) {
+        boolean completed = super.complete(value);
+        if (completed && pending != null) {
+            pending.apply(value, /* failure= */ null);
+        }
+        return completed;
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        boolean completed = super.completeExceptionally(failure);
+        if (completed && pending != null) {
+            pending.apply(/* result= */ null, failure);
+        }
+        return completed;
     }
 
     final void cancelOn(@Nullable Executor callers) {

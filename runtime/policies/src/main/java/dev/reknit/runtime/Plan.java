@@ -7,6 +7,7 @@ import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.internal.PolicyOptions;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
@@ -89,6 +90,22 @@ final class Plan {
     /** Returns the slot of a policy's admission; -1 if it has none. */
     int slot(int policy) {
         return slots[policy];
+    }
+
+    /** Returns the transfers of the admissions, by slot; null if a policy needs its layer for a pending attempt. */
+    @Nullable
+    List<TicketTransfer> transfers() {
+        List<TicketTransfer> bySlot = new ArrayList<>();
+        for (int i = 0; i < slots.length; i++) {
+            TicketTransfer transfer = policies.get(i).transfer();
+            if (transfer == null) {
+                return null;
+            }
+            if (slots[i] >= 0) {
+                bySlot.add(transfer);
+            }
+        }
+        return bySlot;
     }
 
     /** Returns the success counters of the policies from an index inward, for a call that skipped their layers. */

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.Counter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,17 @@ public interface Policy {
      */
     default List<Counter> successes() {
         return List.of();
+    }
+
+    /**
+     * Returns how the ticket of a pending first attempt passes to the thread that ends it; null if such an attempt
+     * needs the layer from the start, for instance because the policy tests results.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @SuppressWarnings("exports")
+    default @Nullable TicketTransfer transfer() {
+        return null;
     }
 
     /** Called when the policy's plan takes effect. Shared state must not be changed before this call. */

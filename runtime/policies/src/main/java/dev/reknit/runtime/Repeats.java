@@ -98,7 +98,12 @@ final class Repeats {
         this.tracksInnerCalls = way.plan().encloses() && !run.method().isIntercepted();
         this.mayRepeat = way.plan().mayRepeat();
         String name = firstAttempts == null ? way.name() : firstAttempts.name();
-        this.marks = beganOnFastPath ? CallMarks.resume(name, tracksInnerCalls) : CallMarks.begin(name);
+        PendingCall pending = run.pending();
+        if (pending != null) {
+            this.marks = pending.marks();
+        } else {
+            this.marks = beganOnFastPath ? CallMarks.resume(name, tracksInnerCalls) : CallMarks.begin(name);
+        }
         this.areAttemptsSafe = !beganOnFastPath;
     }
 
@@ -235,12 +240,13 @@ final class Repeats {
 
     /** Asked only after {@link CallMarks#hasConflict}, which passes the conflict on to the enclosing calls. */
     private boolean toleratesConflict() {
-        return run.plan().retriesAfterConflict() || (classification.isDeclaredIdempotent() && !hasStateAnnotation());
+        // A method with a state annotation may be idempotent only because its failures are rolled back.
+        return run.plan().retriesAfterConflict()
+                || (classification.isDeclaredIdempotent() && !hasStateAnnotation(run.method()));
     }
 
-    /** A method with a state annotation may be idempotent only because its failures are rolled back. */
-    private boolean hasStateAnnotation() {
-        return run.method() instanceof GuardedMethod method
+    static boolean hasStateAnnotation(Guarded guarded) {
+        return guarded instanceof GuardedMethod method
                 && (method.annotation(Checkpointed.class) != null
                         || method.annotation(Journaled.class) != null
                         || method.annotation(Atomic.class) != null);

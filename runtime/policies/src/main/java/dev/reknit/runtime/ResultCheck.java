@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.TicketTransfer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,11 @@ record ResultCheck(Classification classification, boolean asynchronous) implemen
     @Override
     public Admission admission() {
         return this;
+    }
+
+    @Override
+    public TicketTransfer transfer() {
+        return TicketTransfer.PLAIN;
     }
 
     @Override

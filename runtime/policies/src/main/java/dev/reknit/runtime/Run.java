@@ -56,7 +56,7 @@ public final class Run {
     private final CallMemory memory;
 
     /** Identifies the container's current start, so that the call notices when that container stops. */
-    private final Object generation = Host.generation();
+    private final Object generation;
 
     // ---- the outcome
 
@@ -132,6 +132,19 @@ public final class Run {
             long @Nullable [] tickets,
             @Nullable Attempt body,
             int timedFor) {
+        this(way, self, arguments, tickets, body, timedFor, /* pending= */ null);
+    }
+
+    /** Creates the layers, on any thread if the call has been pending. */
+    Run(
+            Way way,
+            @Nullable Object self,
+            @Nullable Object[] arguments,
+            long @Nullable [] tickets,
+            @Nullable Attempt body,
+            int timedFor,
+            @Nullable PendingCall pending) {
+        this.generation = pending == null ? Host.generation() : pending.generation;
         Guarded method = way.method();
         Environment environment = way.environment();
         this.way = way;
@@ -139,7 +152,10 @@ public final class Run {
         this.arguments = arguments;
         this.attempts = new AttemptRunner(this, body);
         this.timedFor = timedFor;
-        this.trace = way.plan().isEmpty() || method.isPooled() || environment.tracing() == null
+        if (pending != null) {
+            stages().resume(pending);
+        }
+        this.trace = way.plan().isEmpty() || method.isPooled() || pending != null || environment.tracing() == null
                 ? null
                 : CallTrace.begin(environment, method.site());
         // A pool (a redundant field) passes tickets exactly if it has made the first attempt itself.
@@ -164,6 +180,7 @@ public final class Run {
         this.repeats = null;
         this.layers = null;
         this.memory = null;
+        this.generation = null;
         this.value = deferred;
         this.over = true;
     }
@@ -645,6 +662,32 @@ public final class Run {
     /** Returns the environment, with the clock, randomness and listeners. */
     public Environment environment() {
         return way.environment();
+    }
+
+    /** Returns the thread that made the call. Call it while a layer is created. */
+    @Internal
+    public Thread callersThread() {
+        PendingCall pending = pending();
+        return pending == null ? Thread.currentThread() : pending.caller;
+    }
+
+    /** Returns the deadline of the enclosing calls. Call it while a layer is created. */
+    @Internal
+    public Deadline callersDeadline() {
+        PendingCall pending = pending();
+        return pending == null ? Deadline.current() : pending.context().deadline();
+    }
+
+    /** Returns whether the first attempt was pending before this run existed. */
+    @Internal
+    public boolean wasPending() {
+        return pending() != null;
+    }
+
+    /** Returns the call before it woke, which has read the caller's thread; null if this run began on that thread. */
+    @Nullable
+    PendingCall pending() {
+        return stages == null ? null : stages.pending();
     }
 
     /** Captures the thread's context, so that other threads can continue the call. Call it on the caller's thread. */

@@ -119,10 +119,11 @@ final class SharedPath {
         if (staged && (isFinished || way.plan().isEmpty())) {
             return result;
         }
+        if (staged) {
+            return StageDriver.follow(way, tickets, result, self, arguments(key, body), body);
+        }
         Run run = new Run(way, self, arguments(key, body), tickets, body, /* timedFor= */ 0);
-        return staged
-                ? new StageDriver(run).follow(result)
-                : makeFurtherAttempts(CallDriver.returned(run, result), body);
+        return makeFurtherAttempts(CallDriver.returned(run, result), body);
     }
 
     /** Makes further attempts until the run is over. */

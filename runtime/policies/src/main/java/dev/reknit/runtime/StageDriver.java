@@ -2,6 +2,7 @@ package dev.reknit.runtime;
 
 import dev.reknit.runtime.LayerChain.Step;
 import dev.reknit.runtime.internal.Interrupts;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -29,8 +30,52 @@ final class StageDriver {
         if (subscription != null) {
             run.stages().deferBy(subscription.adapter, (LazyCall<Object>) subscription, /* rest= */ null);
         }
-        this.result = new GuardedStage(run.carried(), this::cancelled);
+        this.result = new GuardedStage(run.carried(), /* token= */ new Object());
+        result.onAbandoned(this::cancelled);
         run.stages().callerHolds(result);
+    }
+
+    /** Creates the driver of a pending call that wakes. */
+    StageDriver(Run run, PendingCall call) {
+        this.run = run;
+        this.layers = run.layers();
+        this.result = call;
+        result.onAbandoned(this::cancelled);
+    }
+
+    /**
+     * Follows the first attempt of a pending call that wakes.
+     *
+     * @param hasOutcome whether the attempt has woken the call, so that no layer needs to watch it
+     * @return the action to run once the start of the attempt has returned
+     */
+    Runnable resume(CompletableFuture<?> attempt, boolean hasOutcome) {
+        Object work = run.staged(attempt);
+        CompletionStage<?> stage =
+                (CompletionStage<?>) Objects.requireNonNull(hasOutcome ? work : layers.started(work));
+        result.beginStep(stage, /* admission= */ null);
+        Wait wait = new OutcomeWait(/* attempt= */ true, work instanceof LazyStage);
+        stage.whenComplete(wait);
+        return () -> drive(wait.started());
+    }
+
+    /** Continues a call whose first attempt has returned, without a run if possible. Returns the caller's stage. */
+    @SuppressWarnings("unchecked") // PendingCall checks the type of the result.
+    static CompletableFuture<Object> follow(
+            Way way,
+            long @Nullable [] tickets,
+            @Nullable Object result,
+            @Nullable Object self,
+            @Nullable Object[] arguments,
+            @Nullable Attempt body) {
+        LazyCall<Object> subscription =
+                body instanceof LazyCall.Source<?> source ? (LazyCall<Object>) source.subscription() : null;
+        CompletableFuture<Object> pending = subscription == null || PendingCall.suits(subscription)
+                ? PendingCall.begin(way, tickets, result, self, arguments, body, subscription)
+                : null;
+        return pending != null
+                ? pending
+                : new StageDriver(new Run(way, self, arguments, tickets, body, /* timedFor= */ 0)).follow(result);
     }
 
     /** Waits for the stage of the first attempt, and returns the caller's stage. */
@@ -53,7 +98,7 @@ final class StageDriver {
     CompletableFuture<Object> failed(Throwable failure) {
         drive(layers.firstFailed(failure));
         // All threads share a detour, and would contend for its lock to read its cause.
-        if (!(failure instanceof Detour) && Interrupts.isReportedBy(failure)) {
+        if (!(failure instanceof Detour) && run.stages().adapter() == null && Interrupts.isReportedBy(failure)) {
             // Restores the interrupt status, since the caller gets a stage and cannot catch the exception.
             Thread.currentThread().interrupt();
         }
@@ -81,20 +126,14 @@ final class StageDriver {
 
     private void cancelled() {
         layers.cancelled();
-        run.preempted(received());
-    }
-
-    /** Returns the value of the caller's stage, which the caller may have completed itself; null if it has none. */
-    private @Nullable Object received() {
-        return result.isCompletedExceptionally() ? null : result.getNow(null);
+        run.preempted(result.received());
     }
 
     private @Nullable Step done() {
         Throwable failure = run.failure();
         if (failure == null) {
-            result.succeed(run.value());
-            if (received() != run.value()) {
-                run.preempted(received());
+            if (!result.succeed(run.value())) {
+                run.preempted(result.received());
             }
         } else {
             result.fail(failure);
@@ -194,6 +233,11 @@ final class StageDriver {
         final @Nullable Step follow(CompletionStage<?> stage, @Nullable Object work) {
             stage.whenComplete(this);
             LazyStage.start(work);
+            return started();
+        }
+
+        /** Called once the start of the work has returned; see {@link #follow}. */
+        final @Nullable Step started() {
             if (!getAndSet(true)) {
                 return null;
             }

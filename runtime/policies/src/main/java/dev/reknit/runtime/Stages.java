@@ -22,6 +22,11 @@ public final class Stages {
         return future.getClass() == MINIMAL;
     }
 
+    /** Returns whether a future is a plain one without dependents, so that cancelling it would stop no work. */
+    static boolean isUnobserved(CompletableFuture<?> future) {
+        return future.getClass() == CompletableFuture.class && future.getNumberOfDependents() == 0;
+    }
+
     /**
      * Cancels a stage, which may be null. A stage that cannot be cancelled keeps running, and its outcome is ignored.
      */

@@ -99,7 +99,9 @@ public final class Way {
     private volatile @Nullable Way countedVariant;
     private volatile @Nullable Way followedVariant;
     private volatile @Nullable Way markedVariant;
+    private volatile @Nullable Way subscriptionVariant;
     private @Nullable String nameInMarks;
+    private @Nullable PendingPath pendingPath;
 
     private Way(Class<?> type) {
         this(type, null, Environment.system(), Plan.EMPTY, 0);
@@ -121,7 +123,8 @@ public final class Way {
                 invocations(type, method, environment, plan),
                 /* successes= */ null,
                 /* followed= */ false,
-                /* firstAttempts= */ null);
+                /* firstAttempts= */ null,
+                /* defers= */ true);
     }
 
     private Way(
@@ -133,7 +136,8 @@ public final class Way {
             @Nullable InvocationMeters invocations,
             @Nullable SuccessCount successes,
             boolean followed,
-            @Nullable FirstAttempts firstAttempts) {
+            @Nullable FirstAttempts firstAttempts,
+            boolean defers) {
         this.firstAttempts = firstAttempts;
         this.type = type;
         this.method = method;
@@ -148,7 +152,7 @@ public final class Way {
                 && plan.classification().closesDiscarded()
                 && AutoCloseable.class.isAssignableFrom(method.valueType());
         List<Admission> admissions = plan.admissions();
-        deferred = method == null || plan.isEmpty() ? null : method.deferred();
+        deferred = method == null || plan.isEmpty() || !defers ? null : method.deferred();
         // The fast path cannot publish attempts, defer a call, call more admissions than it has slots, or record the
         // position of an argument for another attempt.
         detours = followed
@@ -178,7 +182,8 @@ public final class Way {
                 /* invocations= */ null,
                 /* successes= */ null,
                 /* followed= */ false,
-                /* firstAttempts= */ null);
+                /* firstAttempts= */ null,
+                /* defers= */ true);
     }
 
     /**
@@ -195,7 +200,8 @@ public final class Way {
                 /* invocations= */ null,
                 /* successes= */ null,
                 /* followed= */ true,
-                /* firstAttempts= */ null);
+                /* firstAttempts= */ null,
+                /* defers= */ true);
     }
 
     /** Returns the counters of finished calls; null for a way without policies. */
@@ -284,7 +290,8 @@ public final class Way {
                     invocations,
                     /* successes= */ null,
                     /* followed= */ false,
-                    attempts);
+                    attempts,
+                    /* defers= */ deferred != null);
             markedVariant = known;
         }
         return known;
@@ -302,7 +309,8 @@ public final class Way {
                     invocations,
                     /* successes= */ null,
                     /* followed= */ true,
-                    firstAttempts);
+                    firstAttempts,
+                    /* defers= */ deferred != null);
         }
         followedVariant = known;
         return followedVariant;
@@ -316,10 +324,54 @@ public final class Way {
             counters.add(invocations.returned());
             SuccessCount all = meters(type, method, environment).successes(counters);
             known = new Way(
-                    type, method, environment, plan, slots, invocations, all, /* followed= */ false, firstAttempts);
+                    type,
+                    method,
+                    environment,
+                    plan,
+                    slots,
+                    invocations,
+                    all,
+                    /* followed= */ false,
+                    firstAttempts,
+                    /* defers= */ deferred != null);
             countedVariant = known;
         }
         return known;
+    }
+
+    /**
+     * Returns the way on which a subscription to this way's deferred result makes its first attempt without a run; null
+     * if it needs a run from the start.
+     */
+    @Nullable
+    Way ofSubscription() {
+        Way known = subscriptionVariant;
+        if (known == null) {
+            known = createSubscriptionVariant(method());
+            subscriptionVariant = known;
+        }
+        Way wanted = known.asWanted();
+        return wanted.pendingPath().isOpen && environment.tracing() == null ? wanted : null;
+    }
+
+    private Way createSubscriptionVariant(Guarded method) {
+        // Only a run records the positions of arguments, and keeps the CallMemory of a replicated object.
+        if (method.hasRewindableParameter() || Repeats.hasStateAnnotation(method)) {
+            return this;
+        }
+        // The work starts after the attempt has left the thread, which is too late to inherit a mark.
+        boolean needsMark = plan.mayRepeat() && plan.classification().effect() == Effect.NONE;
+        return new Way(
+                type,
+                method,
+                environment,
+                plan,
+                SLOTS,
+                invocations,
+                /* successes= */ null,
+                /* followed= */ false,
+                needsMark ? new FirstAttempts(name(), Effect.NONE) : firstAttempts,
+                /* defers= */ false);
     }
 
     // ---- calls and accessors
@@ -341,6 +393,22 @@ public final class Way {
             ended(/* returned= */ false, /* fallback= */ false);
         }
         return ends;
+    }
+
+    PendingPath pendingPath() {
+        PendingPath known = pendingPath;
+        if (known == null) {
+            known = new PendingPath(this);
+            pendingPath = known;
+        }
+        return known;
+    }
+
+    /** Counts a call whose first attempt has succeeded, if such calls are counted. */
+    void countSuccess() {
+        if (successes != null) {
+            successes.increment();
+        }
     }
 
     /** Counts a finished call. */
@@ -428,7 +496,7 @@ public final class Way {
     }
 
     /** Returns the ticket that the policy itself issued, which {@link CountedAdmission} may have replaced. */
-    private static long ownTicket(long ticket) {
+    static long ownTicket(long ticket) {
         return ticket == CountedAdmission.COUNTED ? Admission.QUIET : ticket;
     }
 

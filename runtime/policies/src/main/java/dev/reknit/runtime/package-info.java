@@ -27,6 +27,7 @@
  *   <li>Classifying outcomes: {@code Classification}, {@code FailureMatcher}, {@code Causes}, {@code OutcomePredicate},
  *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}, {@code HttpOutcomes}.
  *   <li>Asynchronous results: {@code AttemptStages}, {@code Stages},
+ *       {@code PendingCall}, {@code PendingPath}, {@code Expiries},
  *       {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
  *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},
  *       {@code ReactiveResult}, {@code LazyCall}, {@code LazyStage}, {@code GuardedStream},

@@ -20,7 +20,7 @@ class GuardedStageTest {
 
     private final Environment environment = new Environment(SystemTime.INSTANCE, AT_ONCE, null);
     private final GuardedStage stage =
-            new GuardedStage(CapturedContext.of(environment, GuardedStageTest.class), () -> {});
+            new GuardedStage(CapturedContext.of(environment, GuardedStageTest.class), new Object());
 
     @Test
     void waitEndsBeforeItsHandleIsStored_cancellationStillReachesTheAttempt() {

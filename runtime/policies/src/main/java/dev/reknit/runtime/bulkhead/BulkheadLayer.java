@@ -83,7 +83,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         this.permits = permits;
         this.policy = policy;
         this.run = run;
-        this.enclosingDeadline = run.method().asynchronous() ? Deadline.current() : Deadline.NONE;
+        this.enclosingDeadline = run.method().asynchronous() ? run.callersDeadline() : Deadline.NONE;
         boolean isNested = firstTicket == Admission.QUIET;
         boolean isAdmitted = firstTicket != Admission.NOT_ENTERED && firstTicket != Admission.LEFT;
         if (isNested) {
@@ -193,7 +193,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     /** Returns the number of attempts whose outcome is still open, for {@link Run#runningAttempts}. */
     @Override
     public int getAsInt() {
-        return Math.max(0, permits.running() - permits.lingering());
+        return permits.undecided();
     }
 
     // ---- releasing the permit

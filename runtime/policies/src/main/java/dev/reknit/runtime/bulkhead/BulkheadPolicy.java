@@ -16,6 +16,7 @@ import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.internal.StackTraceQuota;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.scope.CallScope;
@@ -177,6 +178,11 @@ final class BulkheadPolicy implements Policy {
      */
     boolean queues() {
         return method instanceof GuardedMethod woven ? woven.returnsLater() : method.asynchronous();
+    }
+
+    @Override
+    public @Nullable TicketTransfer transfer() {
+        return state instanceof Permits permits ? TicketTransfer.ofPermit(permits.id, permits::undecided) : null;
     }
 
     @Override

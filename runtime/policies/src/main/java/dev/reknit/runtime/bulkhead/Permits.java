@@ -233,9 +233,9 @@ public final class Permits implements BulkheadState {
 
     // ---- counts
 
-    /** Returns the number of permits that only unfinished work holds. */
-    int lingering() {
-        return lingering.get();
+    /** Returns the number of attempts whose outcome is still open. */
+    int undecided() {
+        return Math.max(0, running() - lingering.get());
     }
 
     /** Adds to the number of permits that only unfinished work holds. */
@@ -249,7 +249,7 @@ public final class Permits implements BulkheadState {
      */
     @Override
     public int leased() {
-        return Math.max(0, running() - lingering.get()) + waiting();
+        return undecided() + waiting();
     }
 
     /** Counts a rejected call. */

@@ -25,7 +25,7 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
     private final Breaker breaker;
 
     /** The thread that made the call. Its enclosing calls must learn of a failure, on whichever thread it occurs. */
-    private final Thread caller = Thread.currentThread();
+    private final Thread caller;
 
     /** The ticket of the current attempt; {@code NOT_ENTERED} or {@code LEFT} while there is none. */
     private long ticket;
@@ -46,6 +46,7 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
         this.policy = policy;
         this.run = run;
         this.breaker = breaker;
+        this.caller = run.callersThread();
         this.ticket = ticket;
         if (holdsTicket() && policy.hasInnerCalls(ticket)) {
             frameless = Ticket.isFrameless(ticket);

@@ -22,6 +22,7 @@ import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.ResilientParts;
 import dev.reknit.runtime.internal.StackTraceQuota;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.BreakerMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.time.Clock;
@@ -145,6 +146,20 @@ final class BreakerPolicy implements Policy {
                 ? new OneAdmission(this, one.breaker())
                 : new ManyAdmission(this);
         return failures.testsResults() ? new ResultAdmission(admission, failures, method.asynchronous()) : admission;
+    }
+
+    @Override
+    public @Nullable TicketTransfer transfer() {
+        if (!(breakers instanceof BreakerSelector.One one) || failures.testsResults()) {
+            return null;
+        }
+        Breaker breaker = one.breaker();
+        // The layer of an inner call announces it to the enclosing attempt.
+        return TicketTransfer.ofBreaker(breaker.id, ticket -> !Ticket.isNested(ticket), (self, key, running) -> {
+            if (weighsRunningAttempts && !breaker.isQuiet()) {
+                breaker.stillRunning(running.getAsInt());
+            }
+        });
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.internal.SetupException;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.time.Nanos;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,11 @@ final class FallbackPolicy implements Policy {
     @Override
     public @Nullable Admission admission() {
         return cache == null ? null : Admission.ASK_LAYER;
+    }
+
+    @Override
+    public @Nullable TicketTransfer transfer() {
+        return cache == null ? TicketTransfer.PLAIN : null;
     }
 
     @Override

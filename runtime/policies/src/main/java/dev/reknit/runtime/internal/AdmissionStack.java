@@ -211,7 +211,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
             return AdmittedAttempt.ENDED;
         }
         if ((stack[at] & SHARED) != 0) {
-            return attemptOf(stack, at).tally().getAndAccumulate(value, function);
+            return attemptOf(stack, at).noticed().tally().getAndAccumulate(value, function);
         }
         long before = stack[at + TALLY];
         stack[at + TALLY] = function.applyAsLong(before, value);
@@ -278,6 +278,23 @@ public final class AdmissionStack extends WeakReference<Thread> {
                 : attemptOf(stack, at).end(AdmittedAttempt.ENDED);
         truncate(stack, at - WORDS);
         return tally;
+    }
+
+    /**
+     * Removes the frames of a first attempt that is pending, so that another thread can {@link #push} them again.
+     *
+     * @return false if another call has shared one of them or added to its tally; the stack is then unchanged
+     */
+    public static boolean dropUnnoticed(int frames) {
+        long[] stack = ofThread();
+        int below = (int) stack[TOP] - frames * WORDS;
+        for (int at = (int) stack[TOP]; at > below; at -= WORDS) {
+            if (at <= stack[FLOOR] || (stack[at] & SHARED) != 0 || stack[at + TALLY] != 0) {
+                return false;
+            }
+        }
+        stack[TOP] = below;
+        return true;
     }
 
     /**
@@ -436,7 +453,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
             attempts[at] = new AdmittedAttempt(stack[at], stack[at + TICKET], stack[at + TALLY]);
             stack[at] |= SHARED;
         }
-        return (AdmittedAttempt) Objects.requireNonNull(attempts[at]);
+        return ((AdmittedAttempt) Objects.requireNonNull(attempts[at])).noticed();
     }
 
     /** Returns this thread's {@link #ATTEMPTS}, grown to the length of its stack. */

@@ -27,6 +27,9 @@ public final class AdmittedAttempt {
     private final AtomicLong tally;
     private final UnfinishedWork work = new UnfinishedWork();
 
+    /** See {@link #isNoticed()}. */
+    private boolean isNoticed;
+
     /** Whether a call within this attempt has borrowed its permit. */
     @GuardedBy("this")
     private boolean lent;
@@ -65,6 +68,19 @@ public final class AdmittedAttempt {
     /** Returns the outcomes of the inner calls, as the breaker encodes them. */
     public AtomicLong tally() {
         return tally;
+    }
+
+    /**
+     * Returns whether a call has found this attempt in an {@link AdmissionStack}, and may still use it. False is
+     * reliable only after the threads that were in the attempt have left it, and have published their writes.
+     */
+    public boolean isNoticed() {
+        return isNoticed;
+    }
+
+    AdmittedAttempt noticed() {
+        isNoticed = true;
+        return this;
     }
 
     long id() {

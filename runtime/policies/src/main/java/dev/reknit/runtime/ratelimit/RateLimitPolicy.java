@@ -20,6 +20,7 @@ import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.internal.StackTraceQuota;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RateLimitMeters;
 import dev.reknit.runtime.scope.CallScope;
@@ -125,6 +126,11 @@ final class RateLimitPolicy implements Policy {
         return state instanceof KeyedLimiters keys
                 ? new Keyed(this, scope, keys)
                 : new Unkeyed(this, (RateLimiter) state);
+    }
+
+    @Override
+    public @Nullable TicketTransfer transfer() {
+        return attemptReserve == null && !pausesOnRetryAfter ? TicketTransfer.PLAIN : null;
     }
 
     @Override

@@ -66,6 +66,18 @@ public final class CallMarks {
         return !enclosing.isRoot();
     }
 
+    /** Like {@link #latestAttempt}, for a call that has not {@linkplain #beginAttempt begun} one. Takes no lock. */
+    public @Nullable AttemptMark firstAttempt() {
+        return attempt;
+    }
+
+    /** Like {@link #endAttempts}, on the terms of {@link #firstAttempt}. */
+    public void endFirstAttempt() {
+        if (attempt != null) {
+            attempt.end();
+        }
+    }
+
     /** Discards the mark of the first attempt, because that attempt never ran. */
     public synchronized void discardAttempt() {
         endAttempts();

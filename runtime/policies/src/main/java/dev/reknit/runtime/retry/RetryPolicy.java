@@ -22,6 +22,7 @@ import dev.reknit.runtime.budget.BudgetShare;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.internal.SetupException;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RetryMeters;
 import dev.reknit.runtime.time.Nanos;
@@ -148,6 +149,16 @@ final class RetryPolicy implements Policy {
         return timesCalls() || resultTest != null || budget != null
                 ? new RetryAdmission(this, environment.watch())
                 : null;
+    }
+
+    @Override
+    public @Nullable TicketTransfer transfer() {
+        if (exposesAttempt || testsResults()) {
+            return null;
+        }
+        return timesCalls()
+                ? TicketTransfer.ofLimit((self, key, running) -> answered(self, key))
+                : TicketTransfer.PLAIN;
     }
 
     @Override

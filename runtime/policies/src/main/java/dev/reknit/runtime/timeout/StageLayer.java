@@ -25,6 +25,9 @@ final class StageLayer implements Layer {
     /** Whether the attempt has timed out. Written before the stage fails, and read only after the stage has failed. */
     private boolean late;
 
+    /** Whether the attempt was pending when its method returned, however far it has come since. */
+    private boolean wasPending;
+
     /**
      * Creates the layer. A positive ticket means that the fast path has registered the first attempt's deadline on the
      * caller's thread, in the policy's {@code Watch}. The layer takes that deadline over, because the thread returns
@@ -36,11 +39,13 @@ final class StageLayer implements Layer {
         if (ticket > 0) {
             deadline = Deadline.ofCall(run.environment(), ticket);
             boolean ignored = policy.watch().leave(ticket);
+            wasPending = run.wasPending();
         }
     }
 
     @Override
     public @Nullable CompletionStage<?> before() {
+        wasPending = false;
         policy = policy.forAttempt(run);
         deadline = Deadline.in(run.environment(), policy.nanos());
         return null;
@@ -75,7 +80,7 @@ final class StageLayer implements Layer {
             stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));
         }
-        if (deadline.leftNanos() == 0) {
+        if (!wasPending && deadline.leftNanos() == 0) {
             policy.returnedLate();
         }
         return stage;

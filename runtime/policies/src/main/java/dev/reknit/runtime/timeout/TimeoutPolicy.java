@@ -22,6 +22,7 @@ import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.RetryLinks;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.metrics.TimeoutMeters;
@@ -179,6 +180,11 @@ final class TimeoutPolicy implements Policy {
             return new AsynchronousAdmission(this, watch, nanos);
         }
         return mode == TimeoutMode.INTERRUPT ? new BlockingAdmission(watch, nanos) : Admission.DETOUR;
+    }
+
+    @Override
+    public TicketTransfer transfer() {
+        return nanos == 0 ? TicketTransfer.PLAIN : TicketTransfer.TIMEOUT;
     }
 
     @Override

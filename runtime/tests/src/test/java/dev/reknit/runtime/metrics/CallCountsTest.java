@@ -43,12 +43,8 @@ class CallCountsTest {
     @EveryMode
     void success_isNotCountedIfMetersAreNotRead(Mode mode) {
         Map<String, Long> counted = counted(mode, Retried.class, Script.giving("done"), false);
-        switch (mode) {
-            // A stage that is still pending on return is always tracked to completion.
-            case LATER, FUTURE, LAMBDA_STAGE -> assertThat(counted).hasSize(2);
-            case OTHER_THREAD -> assertThat(counted.size()).isIn(0, 2);
-            default -> assertThat(counted).isEmpty();
-        }
+        // A plain future is polled by a run, which counts every call.
+        assertThat(counted).hasSize(mode == Mode.FUTURE ? 2 : 0);
     }
 
     @EveryMode
