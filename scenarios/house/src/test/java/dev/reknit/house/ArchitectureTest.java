@@ -423,7 +423,7 @@ class ArchitectureTest {
         arrows.put("state.copy", Set.of("", "event", "state", "state.codecs", "state.fields", "state.wrappers"));
         arrows.put("state.verify", Set.of("", "event", "state", "state.codecs", "state.fields"));
         arrows.put("state.keys", Set.of("state", "state.codecs", "state.copy", "state.fields"));
-        arrows.put("state.touches", Set.of("state", "state.changes", "state.codecs", "state.fields"));
+        arrows.put("state.touches", Set.of("state", "state.changes", "state.codecs", "state.fields", "state.wrappers"));
         arrows.put(
                 "state.threads",
                 Set.of(

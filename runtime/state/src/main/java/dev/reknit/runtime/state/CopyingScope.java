@@ -134,7 +134,7 @@ abstract class CopyingScope extends Scope {
             }
             copyArgumentsOwnedBy(each, arguments);
             touchUnlocked(each);
-            HeldParts.inArgument(each, log);
+            ReadLog.receiving(each, log);
             ReadLog.obtained(each, log);
         }
     }

@@ -7,6 +7,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.UndoPoint;
 import dev.reknit.runtime.state.codecs.MutableState;
+import dev.reknit.runtime.state.locks.AtomicThreads;
 import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
 import java.util.ArrayList;
@@ -125,6 +126,9 @@ public abstract class HeldLocks {
     /** Sets the log that receives the reads from now on; null for none. */
     public final void reads(@Nullable ReadLog log) {
         if ((reads == null) != (log == null)) {
+            if (!ScopeSlot.hasAtomicCalls) {
+                ScopeSlot.hasAtomicCalls = true;
+            }
             AtomicThreads.count(/* begins= */ log != null);
         }
         reads = log;

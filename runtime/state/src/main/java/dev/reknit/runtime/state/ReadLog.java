@@ -1,10 +1,14 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.locks.LockWait;
+import dev.reknit.runtime.state.touches.HeldCollections;
+import dev.reknit.runtime.state.touches.Wrappers;
 import java.util.BitSet;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap.KeySetView;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +62,46 @@ public abstract class ReadLog {
             if ((source != value || source instanceof BitSet || source instanceof EnumMap)
                     && source instanceof Marked collection) {
                 reads.read(collection);
+            }
+        }
+    }
+
+    /** Reports the collections without barriers in an argument. Other parts are reported when the call uses them. */
+    static void receiving(@Nullable Object argument, UndoLog log) {
+        ReadLog reads = ifAnyPartLacksBarriers(log);
+        if (reads != null
+                && argument != null
+                && Wrappers.mayHoldUntracked(argument)
+                && !CopyRules.isRecordOfValues(argument)) {
+            reads.useCollectionsIn(argument, log);
+        }
+    }
+
+    /** Called before a scope copies an object. The owner of an unwoven part must be locked before that. */
+    public static void copying(Object object, UndoLog log) {
+        ReadLog reads = ifAnyPartLacksBarriers(log);
+        if (reads == null) {
+            return;
+        }
+        List<StateParts> owners = PartOwners.unlocked(object);
+        Object root = owners.isEmpty() ? null : owners.get(0).root();
+        if (root != null) {
+            reads.use(object, root);
+        } else if (HeldCollections.hidesSource(object) && PartOwners.newest(object) == null) {
+            reads.useCollectionsIn(object, log);
+        }
+    }
+
+    private static @Nullable ReadLog ifAnyPartLacksBarriers(UndoLog log) {
+        return ScopeSlot.hasKeySetViews || PartOwners.isUsed() ? of(log) : null;
+    }
+
+    private void useCollectionsIn(Object start, UndoLog log) {
+        for (Object each : HeldCollections.in(start)) {
+            if (each instanceof Marked map) {
+                read(map);
+            } else {
+                log.touches().touchUnlocked(each, /* unwraps= */ false);
             }
         }
     }

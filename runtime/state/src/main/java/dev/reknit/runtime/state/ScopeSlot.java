@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.locks.AtomicThreads;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
@@ -194,7 +195,7 @@ public final class ScopeSlot {
         }
     }
 
-    /** Like {@link #beforeRead}, before a map returns a key set that {@linkplain HeldParts has no barriers}. */
+    /** Like {@link #beforeRead}, before a map returns a key set that has no barriers. */
     public static void beforeKeySetView(Marked map) {
         if (!hasKeySetViews) {
             hasKeySetViews = true;

@@ -4,9 +4,9 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.SourceProbe;
-import dev.reknit.runtime.state.HeldParts;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LogScope;
+import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FieldsCodec;
@@ -325,7 +325,7 @@ public final class Capture implements Codec.References {
         if (verdict != Verdict.SERVICE && seen.add(target)) {
             added.add(target);
             if (asking != null) {
-                HeldParts.beforeCopy(target, asking.log);
+                ReadLog.copying(target, asking.log);
             }
             if (referrerLeavesServices && PartLayout.of(target).mayWriteElsewhere()) {
                 noteView(target);

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.state;
+package dev.reknit.runtime.state.locks;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -7,7 +7,7 @@ import java.lang.invoke.VarHandle;
  * Counts the running atomic calls by thread, so that a read barrier outside of them costs one load, also in a scope.
  * Threads that share a counter only make each other look up their logs. Thread-safe.
  */
-final class AtomicThreads {
+public final class AtomicThreads {
     private static final int COUNTERS = 256;
 
     /** Gives each counter a cache line of its own. */
@@ -19,15 +19,12 @@ final class AtomicThreads {
     private AtomicThreads() {}
 
     /** Notes that this thread begins an atomic call, or ends it if the argument is false. */
-    static void count(boolean begins) {
-        if (!ScopeSlot.hasAtomicCalls) {
-            ScopeSlot.hasAtomicCalls = true;
-        }
+    public static void count(boolean begins) {
         int unused = (int) COUNTER.getAndAdd(CALLS, index(), begins ? 1 : -1);
     }
 
     /** Returns false if this thread is in no atomic call. A plain read suffices for the thread's own write. */
-    static boolean mayIncludeCurrent() {
+    public static boolean mayIncludeCurrent() {
         return CALLS[index()] != 0;
     }
 

@@ -1,9 +1,10 @@
-package dev.reknit.runtime.state;
+package dev.reknit.runtime.state.touches;
 
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TypeRules;
-import dev.reknit.runtime.state.touches.Wrappers;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.io.Serializable;
 import java.lang.reflect.Field;
@@ -12,54 +13,20 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap.KeySetView;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reports to the {@link ReadLog} the parts that an atomic call has received without their owners, and can use without
- * passing a barrier. These are:
+ * Finds the collections of durable objects that an atomic call can use without passing a barrier. These are:
  *
  * <ul>
  *   <li>a library's collection, which the call may read through an interface of the JDK or through a view;
- *   <li>the key set of a concurrent map, whose class belongs to the JDK, and iterates without calling the map;
- *   <li>any unwoven part that the call copies for a rollback. Its owner must be locked before that copy is made.
+ *   <li>a concurrent map behind its key set, whose class belongs to the JDK, and iterates without calling the map.
  * </ul>
- *
- * @hidden Internal; not part of the API.
  */
-public final class HeldParts {
-    private HeldParts() {}
+public final class HeldCollections {
+    private HeldCollections() {}
 
-    /** Searches an argument of an atomic call for collections. Other parts are reported when the call uses them. */
-    static void inArgument(@Nullable Object argument, UndoLog log) {
-        ReadLog reads = readsIfNeeded(log);
-        if (reads != null
-                && argument != null
-                && Wrappers.mayHoldUntracked(argument)
-                && !CopyRules.isRecordOfValues(argument)) {
-            search(argument, reads, log);
-        }
-    }
-
-    /** Called before a scope copies an object. */
-    public static void beforeCopy(Object object, UndoLog log) {
-        ReadLog reads = readsIfNeeded(log);
-        if (reads == null) {
-            return;
-        }
-        List<StateParts> owners = PartOwners.unlocked(object);
-        Object root = owners.isEmpty() ? null : owners.get(0).root();
-        if (root != null) {
-            reads.use(object, root);
-        } else if ((object instanceof KeySetView || isJdkView(object)) && PartOwners.newest(object) == null) {
-            search(object, reads, log); // The copy reaches the source of any other view by itself.
-        }
-    }
-
-    private static @Nullable ReadLog readsIfNeeded(UndoLog log) {
-        return ScopeSlot.hasKeySetViews || PartOwners.isUsed() ? ReadLog.of(log) : null;
-    }
-
-    private static void search(Object start, ReadLog reads, UndoLog log) {
+    /** Returns the collections that an object is, or wraps. */
+    public static List<Object> in(Object start) {
         List<Object> found = new ArrayList<>(0);
         UndoLog paused = UndoLog.pause();
         try {
@@ -68,13 +35,12 @@ public final class HeldParts {
         } finally {
             UndoLog.resume(paused);
         }
-        for (Object each : found) {
-            if (each instanceof Marked map) {
-                reads.read(map);
-            } else {
-                log.touches().touchUnlocked(each, /* unwraps= */ false);
-            }
-        }
+        return found;
+    }
+
+    /** Returns whether an object is a view of the JDK, whose copy does not lead to its source. */
+    public static boolean hidesSource(Object object) {
+        return object instanceof KeySetView || isJdkView(object);
     }
 
     /** Adds a part to the list, or has the search continue behind a view. Returns false if the object is neither. */
