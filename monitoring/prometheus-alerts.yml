@@ -103,6 +103,19 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: the standby site of the store {{ $labels.store }} on {{ $labels.instance }} lags by more than a minute"
+      # All processes of a shared store report the same runs. A replay that frees a run by itself takes up to five minutes.
+      - alert: ReknitRunsBlocked
+        expr: max by (job, store, workflow) (max_over_time(ft_workflow_runs{state="blocked"}[2m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: runs of {{ $labels.workflow }} are blocked; reknit runs lists them, and show has the commands"
+      - alert: ReknitRunsOverdue
+        expr: max by (job, store) (ft_workflow_overdue_seconds or {__name__=~"ft.workflow.overdue.nanoseconds"} / 1e9) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: runs in the store {{ $labels.store }} are overdue: paused, not served, or in a backlog"
       - alert: ReknitQuorumMemberDown
         expr: min by (job, member) (ft_quorum_member_up) == 0
         for: 5m

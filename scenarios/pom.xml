@@ -39,6 +39,8 @@
         <unpublished>true</unpublished>
         <!-- The newest that is not the -jdk5 variant. -->
         <byte-buddy-maven-plugin.version>1.18.7</byte-buddy-maven-plugin.version>
+        <jclouds.version>2.7.0</jclouds.version>
+        <s3proxy.version>3.0.0</s3proxy.version>
         <scenarios.classes>${project.basedir}/../classes/target/classes</scenarios.classes>
         <reknit.agent.jar>${project.basedir}/../../agent/target/reknit-agent.jar</reknit.agent.jar>
     </properties>

@@ -15,8 +15,6 @@
         <!-- All tests here are integration tests: they start servers and sweep crash points. -->
         <unit.phase>none</unit.phase>
         <integration.groups>!smoke</integration.groups>
-        <jclouds.version>2.7.0</jclouds.version>
-        <s3proxy.version>3.0.0</s3proxy.version>
     </properties>
 
     <dependencyManagement>

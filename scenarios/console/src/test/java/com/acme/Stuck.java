@@ -1,5 +1,6 @@
 package com.acme;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
@@ -70,6 +71,12 @@ public final class Stuck {
                     Workflows.start(() -> order(key, login()));
                 }
                 return "started";
+            }
+            case "send" -> {
+                return Workflows.send("order", key, "amount", 1L);
+            }
+            case "state" -> {
+                return Workflows.find("order", key).orElseThrow().state();
             }
             case "advice" -> {
                 Object advice = fix(key).join();
@@ -151,6 +158,31 @@ public final class Stuck {
             case "child" -> {
                 return Workflows.startChild(() -> deliver(key)).await();
             }
+            case "child-handler" -> {
+                try {
+                    return Workflows.startChild(() -> deliver(key)).await();
+                } finally {
+                    charge("postage");
+                }
+            }
+            case "changed" -> {
+                charge(version().equals("2") ? "other" : key);
+                return amount();
+            }
+            case "renamed" -> {
+                quote(key);
+                return amount();
+            }
+            case "arguments" -> {
+                count(key, new Tally());
+                return amount();
+            }
+            case "took-effect", "no-effect" -> {
+                return transfer(key);
+            }
+            case "unsaveable" -> {
+                return open(key);
+            }
             case "undo" -> {
                 charge(key);
                 throw new IllegalStateException("declined");
@@ -167,6 +199,43 @@ public final class Stuck {
 
     private static long amount() {
         return Workflows.receive("amount", long.class, Duration.ofDays(1)).orElseThrow();
+    }
+
+    private static String version() {
+        return System.getProperty("version", "1");
+    }
+
+    @Step
+    static Quote quote(String key) {
+        System.err.println("> charge " + key);
+        return new Quote();
+    }
+
+    @Step
+    static void count(String key, Tally tally) {
+        System.err.println("> charge " + key);
+        tally.lines.add("one");
+    }
+
+    @Step
+    static Object open(String key) {
+        System.err.println("> charge " + key);
+        return Thread.currentThread();
+    }
+
+    /** Hangs in the first version, before or after its effect, until the process is killed. */
+    @Step
+    @Idempotent(false)
+    static String transfer(String key) {
+        boolean hangs = version().equals("1");
+        if (!hangs || key.equals("took-effect")) {
+            System.err.println("> charge " + key);
+        }
+        if (hangs) {
+            fix(key).complete("hangs");
+            new CompletableFuture<>().join();
+        }
+        return "paid";
     }
 
     @Workflow
@@ -186,8 +255,9 @@ public final class Stuck {
             return "x".repeat(2 << 20);
         }
         if (!key.equals("undo")) {
-            failIfBroken(key);
+            failIfBroken(key.equals("changed") ? "" : key);
         }
+        System.err.println("> paid " + key);
         return "paid";
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.cli.command;
 
+import dev.reknit.cli.console.ConsoleOptions;
 import dev.reknit.cli.console.ConsoleProgram;
 import dev.reknit.cli.console.ConsoleSession;
 import dev.reknit.cli.exit.CannotException;
@@ -9,7 +10,6 @@ import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.console.ConsoleServer;
 import dev.reknit.runtime.durable.BackupTarget;
-import dev.reknit.runtime.store.KeyProvider;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.concurrent.Callable;
@@ -49,6 +49,9 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Option(names = "--backups", paramLabel = "REPOSITORY", description = RepositoryArguments.DESCRIPTION)
     private @Nullable BackupTarget backups;
 
+    @Option(names = "--values", description = "Shows the arguments of journaled calls, which may be secrets.")
+    private boolean withValues;
+
     @Option(names = "--port", paramLabel = "N", description = "The port, 1024 to 65535; by default, a free one.")
     private int port;
 
@@ -65,10 +68,10 @@ public final class ConsoleCommand implements Callable<Integer> {
         if (port != 0 && (port < 1024 || port > 65535)) {
             throw new ParameterException(spec.commandLine(), "--port is " + port + "; it must be 1024 to 65535");
         }
-        KeyProvider given = keys.keys();
+        ConsoleOptions options = new ConsoleOptions(keys.keys(), keys.forCommand(), backups, withValues);
         try (ConsoleSession session = subject.matches("\\d{1,18}")
-                        ? new ConsoleSession(new ConsoleProgram(Long.parseLong(subject)), given, backups)
-                        : new ConsoleSession(new StorePlace(subject), given, backups);
+                        ? new ConsoleSession(new ConsoleProgram(Long.parseLong(subject)), options)
+                        : new ConsoleSession(new StorePlace(subject), options);
                 ConsoleServer server = new ConsoleServer(port, session.endpoints())) {
             spec.commandLine().getErr().println("Open this address in a browser. Ctrl-C stops the console.");
             spec.commandLine().getErr().flush();

@@ -6,6 +6,7 @@ import dev.reknit.cli.inspect.Checkpoint;
 import dev.reknit.cli.inspect.Holdings;
 import dev.reknit.cli.inspect.SavedRuns;
 import dev.reknit.cli.location.StoreArguments;
+import dev.reknit.cli.process.FolderOwner;
 import dev.reknit.cli.process.LiveProcess;
 import dev.reknit.cli.render.RunTexts;
 import dev.reknit.cli.render.TraceSecrets;
@@ -33,8 +34,10 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.WorkflowsMXBean;
 import dev.reknit.workflow.internal.WorkflowsMXBean.Changes;
+import dev.reknit.workflow.internal.operator.Remedies;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -62,7 +65,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Lists, shows and operates the runs of workflows. FOLDER may also be a process id.",
             "Without a KEY, an action changes all runs that NAME, --state, --since and --key-contains select.",
-            "Changes need a process id or the URL of a shared store. Exits with 1 if it prints a blocked run."
+            "Changes need a running application or the URL of a shared store. Exits with 1 if it prints a blocked run."
         })
 public final class RunsCommand implements Callable<Integer> {
     private static final int PAGE = 1_000;
@@ -132,6 +135,15 @@ public final class RunsCommand implements Callable<Integer> {
     private @Nullable String since;
 
     @Option(
+            names = "--as-of",
+            paramLabel = "INSTANT",
+            description = "Omits the runs that have changed after this time, from which --since then counts.")
+    private @Nullable Instant asOf;
+
+    @Option(names = "--ignore-case", description = "Lets --key-contains ignore upper and lower case.")
+    private boolean ignoresCase;
+
+    @Option(
             names = "--key-contains",
             paramLabel = "TEXT",
             description = "Selects the runs whose key contains this text.")
@@ -172,10 +184,18 @@ public final class RunsCommand implements Callable<Integer> {
                 return operateLocally(shared);
             }
         }
+        boolean changes = action != Action.LIST && action != Action.SHOW && action != Action.MESSAGES;
+        Path folder = store.place().pathIfAny();
+        Long owner = changes ? FolderOwner.pid(folder) : null;
+        if (owner != null && folder != null) {
+            try (LiveProcess process = LiveProcess.of(owner)) {
+                storeName = FolderOwner.storeName(process, folder);
+                return operate(select(owner, process.workflows()));
+            }
+        }
         try (StoreView view = store.view()) {
-            if (action != Action.LIST && action != Action.SHOW && action != Action.MESSAGES) {
-                throw new CannotException("Only the application can change the runs in " + store.place()
-                        + ". Pass its process id instead.");
+            if (changes) {
+                throw FolderOwner.notOpen(store.place());
             }
             return Math.max(
                     print(SavedRuns.withValues(
@@ -203,7 +223,8 @@ public final class RunsCommand implements Callable<Integer> {
     }
 
     private boolean isSelected(String workflow, String run) {
-        return (name == null || name.equals(workflow)) && (key == null ? run.contains(keyPart) : key.equals(run));
+        return (name == null || name.equals(workflow))
+                && (key == null ? query().contains(run, keyPart) : key.equals(run));
     }
 
     private void checkArguments(boolean isProcess) {
@@ -212,7 +233,10 @@ public final class RunsCommand implements Callable<Integer> {
             case PAUSE, RESUME ->
                 require(name == null, word(action) + " applies to the whole store, and takes no NAME");
             case SHOW -> require(key != null, "show needs the NAME and KEY of a run");
-            case MESSAGES -> require(state == null && since == null, "messages takes neither --state nor --since");
+            case MESSAGES ->
+                require(
+                        state == null && since == null && asOf == null,
+                        "messages takes no --state, --since or --as-of");
             case SEND ->
                 require(
                         !item.isEmpty() && value != null && !value.isNull,
@@ -225,9 +249,10 @@ public final class RunsCommand implements Callable<Integer> {
                         word(action) + " needs the NAME and KEY of a run, or --state to change many");
         }
         require(
-                (state == null && since == null && keyPart.isEmpty())
+                (state == null && since == null && asOf == null && keyPart.isEmpty())
                         || (key == null && action != Action.PAUSE && action != Action.RESUME),
-                "--state, --since and --key-contains select many runs, so they cannot be combined with a KEY, pause or resume");
+                "--state, --since, --as-of and --key-contains select many runs, so they cannot be combined with a KEY,"
+                        + " pause or resume");
         boolean takesValue = action == Action.SEND || action == Action.COMPLETE;
         require(item.isEmpty() || takesValue || action == Action.DISCARD, word(action) + " takes nothing after KEY");
         require(value == null || takesValue, "A value applies only to send and complete");
@@ -250,7 +275,8 @@ public final class RunsCommand implements Callable<Integer> {
         }
         require(!since.matches("[\\d\\s]*"), "--since needs a unit, as in 30m or 1h");
         try {
-            return System.currentTimeMillis() - Durations.parse(since, ChronoUnit.MILLIS, "--since");
+            return (asOf == null ? System.currentTimeMillis() : asOf.toEpochMilli())
+                    - Durations.parse(since, ChronoUnit.MILLIS, "--since");
         } catch (IllegalArgumentException malformed) {
             throw new ParameterException(
                     spec.commandLine(), "--since " + Texts.quoted(since) + " is not a duration such as 30m or 1h.");
@@ -258,7 +284,9 @@ public final class RunsCommand implements Callable<Integer> {
     }
 
     private Query query() {
-        return new Query(Objects.requireNonNullElse(name, ""), state, keyPart, earliest, false, false, null);
+        long until = asOf == null ? Long.MAX_VALUE : asOf.toEpochMilli();
+        return new Query(
+                Objects.requireNonNullElse(name, ""), state, keyPart, earliest, false, false, null, until, ignoresCase);
     }
 
     private void require(boolean condition, String message) {
@@ -455,6 +483,7 @@ public final class RunsCommand implements Callable<Integer> {
         String published = Operations.published(report);
         List<Recorded> values = withValues ? runs.values(run.name(), run.key()) : List.of();
         List<Pending> pending = withValues ? runs.pending(run.name(), run.key(), true) : List.of();
+        Map<String, String> commands = run.state() == RunState.BLOCKED ? commands(stored) : Map.of();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("run", fields(report.summary()));
@@ -474,6 +503,9 @@ public final class RunsCommand implements Callable<Integer> {
             if (published != null) {
                 all.put("published", published);
             }
+            if (!commands.isEmpty()) {
+                all.put("commands", commands);
+            }
             if (!children.isEmpty()) {
                 all.put("awaited", children.stream().map(RunsCommand::fields).toList());
             }
@@ -489,8 +521,20 @@ public final class RunsCommand implements Callable<Integer> {
             if (withValues) {
                 RunValues.printAll(run.name(), values, pending, out);
             }
+            commands.forEach((label, command) -> out.printf("%n%s:%n    %s%n", Texts.plain(label), command));
         }
         return run.state() == RunState.BLOCKED;
+    }
+
+    /** Returns the command lines that apply to a run, by their labels. */
+    private Map<String, String> commands(Report report) {
+        Long pid = store.pid();
+        String prefix = pid != null
+                ? RunTexts.commandPrefix(pid, storeName)
+                : RunTexts.commandPrefix(store.place(), store.forCommand());
+        Map<String, String> commands = new LinkedHashMap<>();
+        report.remedies().forEach(each -> commands.put(each.label(), Remedies.command(prefix, each)));
+        return commands;
     }
 
     private static Report masked(Report report, UnaryOperator<String> mask) {

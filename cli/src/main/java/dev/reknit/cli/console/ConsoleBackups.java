@@ -6,7 +6,9 @@ import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,8 +16,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +30,17 @@ final class ConsoleBackups implements AutoCloseable {
     private static final int MAX_LISTED = 200;
 
     private final @Nullable KeyProvider keys;
+    private final boolean hasGiven;
     private final Map<String, ConsolePoller<Listing>> repositories = new ConcurrentHashMap<>();
 
-    /** The backups of a repository, newest first. */
-    private record Listing(List<Backup> backups, Map<Long, String> unreadable) {
-        /** Returns the newest complete backup of each source. */
+    /**
+     * The backups of a repository, newest first.
+     *
+     * @param unreadable the reason for each backup whose manifest cannot be read, or that lacks a file
+     * @param files the names in the repository
+     */
+    private record Listing(List<Backup> backups, Map<Long, String> unreadable, Set<String> files) {
+        /** Returns the newest backup of each source that is complete and has all its files. */
         Map<String, Optional<Backup>> lastGood() {
             return backups.stream()
                     .filter(each -> !each.isOfReplacedStore())
@@ -38,12 +48,14 @@ final class ConsoleBackups implements AutoCloseable {
                             Backup::source,
                             TreeMap::new,
                             Collectors.filtering(
-                                    each -> each.missed().isEmpty(), Collectors.reducing((newer, older) -> newer))));
+                                    each -> each.missed().isEmpty() && !unreadable.containsKey(each.number()),
+                                    Collectors.reducing((newer, older) -> newer))));
         }
     }
 
     ConsoleBackups(@Nullable KeyProvider keys, @Nullable BackupTarget given) {
         this.keys = keys;
+        hasGiven = given != null;
         if (given != null) {
             watch(given);
         }
@@ -51,7 +63,14 @@ final class ConsoleBackups implements AutoCloseable {
 
     private void watch(BackupTarget target) {
         Duration interval = target.path() == null ? REMOTE_INTERVAL : LOCAL_INTERVAL;
-        repositories.computeIfAbsent(target.absolute(), any -> new ConsolePoller<>(interval, () -> list(target)));
+        AtomicReference<@Nullable Listing> last = new AtomicReference<>();
+        repositories.computeIfAbsent(
+                target.absolute(),
+                any -> new ConsolePoller<>(interval, () -> {
+                    Listing listing = list(target, last.get());
+                    last.set(listing);
+                    return listing;
+                }));
     }
 
     /** Watches an application's folders. Remote repositories need credentials, which only the user can supply. */
@@ -63,21 +82,32 @@ final class ConsoleBackups implements AutoCloseable {
         }
     }
 
-    private Listing list(BackupTarget target) {
-        try (BackupRepository repository = RepositoryArguments.openToRead(target, keys)) {
+    private Listing list(BackupTarget target, @Nullable Listing last) throws IOException {
+        try (BackupRepository repository = RepositoryArguments.openToRead(target, keys);
+                Folder folder = target.read("")) {
+            Set<String> files = Set.copyOf(folder.list());
+            // The search for missing packs reads the contents of each backup, so it is repeated only after a change.
+            boolean isKnown = last != null && last.files.equals(files) && last.unreadable.isEmpty();
+            Map<Long, String> unreadable = new TreeMap<>(isKnown ? Map.of() : repository.broken());
+            unreadable.putAll(repository.unreadable());
             return new Listing(
                     repository.details().stream()
                             .filter(each -> !each.isNested())
                             .map(BackupRepository.Details::backup)
                             .sorted(Comparator.comparingLong(Backup::number).reversed())
                             .toList(),
-                    repository.unreadable());
+                    unreadable,
+                    files);
         }
     }
 
-    void report(ConsoleProblems to) {
+    void report(ConsoleProblems to, ConsoleReading reading) {
+        reading.backupTargets().values().stream()
+                .filter(each -> each.contains("://") && !hasGiven)
+                .forEach(each -> to.skip("The backups in " + each + " are not checked. Pass --backups."));
         repositories.forEach((target, poller) -> {
-            String failure = poller.failure();
+            to.await(poller);
+            String failure = poller.outage();
             Listing listing = poller.value();
             if (failure != null) {
                 to.warning("backups", "The backups in " + target + " cannot be listed", failure);
@@ -85,6 +115,9 @@ final class ConsoleBackups implements AutoCloseable {
                 String verify = "reknit verify " + Texts.argument(target);
                 listing.unreadable.forEach(
                         (number, reason) -> to.error("backups", "Backup " + number + " is unreadable", reason, verify));
+                if (listing.backups.isEmpty() && listing.unreadable.isEmpty()) {
+                    to.warning("backups", "There are no backups in " + target, "");
+                }
                 listing.lastGood()
                         .forEach((source, last) -> last.ifPresentOrElse(
                                 good -> to.backupAge(source, age(good)),

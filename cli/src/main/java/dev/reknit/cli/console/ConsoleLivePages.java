@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,16 +29,18 @@ record ConsoleLivePages(ConsoleProgram program) {
     Map<String, Endpoint> endpoints() {
         return Map.of(
                 "rates", query -> program.rates().history(query.text("method")),
-                "events", query -> events(query.text("filter")),
+                "events", query -> events(query.text("method"), query.text("filter")),
                 "methods", query -> methods(),
                 "method", query -> method(query.text("id")),
                 "pools", query -> pools(),
                 "cluster", query -> clusters());
     }
 
-    private List<String> events(String filter) {
+    private List<String> events(String method, String filter) {
         List<String> words = List.of(filter.toLowerCase(Locale.ROOT).split(" "));
         return program.events()
+                .filter(each -> method.isEmpty() || method.equals(each.method()))
+                .map(ConsoleProgram.Event::line)
                 .filter(line -> words.stream().allMatch(line.toLowerCase(Locale.ROOT)::contains))
                 .limit(MAX_EVENTS)
                 .toList();
@@ -50,8 +53,13 @@ record ConsoleLivePages(ConsoleProgram program) {
                 .limit(MAX_BREAKERS)
                 .map(each -> new ConsoleJson().with("view", each).verbatim("command", breakerCommand(program, each)))
                 .toList();
+        Function<GuardedView, String> names = names(view);
         return new ConsoleJson()
-                .verbatim("methods", view.methods().stream().map(this::summary).toList())
+                .verbatim(
+                        "methods",
+                        view.methods().stream()
+                                .map(each -> summary(each).with("name", names.apply(each)))
+                                .toList())
                 .verbatim("breakers", breakers)
                 .with("omittedBreakers", view.breakers().size() - breakers.size())
                 .with("bulkheads", view.bulkheads())
@@ -62,15 +70,27 @@ record ConsoleLivePages(ConsoleProgram program) {
     private ConsoleJson summary(GuardedView method) {
         return new ConsoleJson()
                 .verbatim("id", ConsoleRates.id(method))
-                .with("name", name(method))
+                .with("disabled", method.disabled())
                 .with(
                         "policies",
                         method.policies().stream().map(PolicyView::name).toList())
                 .with("rates", program.rates().recent(ConsoleRates.id(method)));
     }
 
-    static String name(GuardedView method) {
-        return method.type().substring(method.type().lastIndexOf('.') + 1) + "." + method.method();
+    /** Returns the names of methods. A name includes the package if another class has the same simple name. */
+    static Function<GuardedView, String> names(ProgramView view) {
+        Map<String, Long> classes = view.methods().stream()
+                .map(GuardedView::type)
+                .distinct()
+                .collect(Collectors.groupingBy(ConsoleLivePages::simpleName, Collectors.counting()));
+        return method -> {
+            String simple = simpleName(method.type());
+            return (classes.getOrDefault(simple, 0L) > 1 ? method.type() : simple) + "." + method.method();
+        };
+    }
+
+    private static String simpleName(String type) {
+        return type.substring(type.lastIndexOf('.') + 1);
     }
 
     /**
@@ -92,7 +112,10 @@ record ConsoleLivePages(ConsoleProgram program) {
         // All overloads of a method share one set of observations, whose subject is the method tag of their meters.
         Predicate<String> isOwn = subject ->
                 method.numbers().keySet().stream().anyMatch(each -> each.contains("{method=\"" + subject + "\""));
-        return summary(method).with("view", method).with("reliability", reliability(isOwn));
+        return summary(method)
+                .verbatim("site", method.declaringType() + "." + method.method())
+                .with("view", method)
+                .with("reliability", reliability(isOwn));
     }
 
     private ConsoleJson pools() {

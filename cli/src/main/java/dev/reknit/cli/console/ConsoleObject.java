@@ -42,11 +42,13 @@ final class ConsoleObject {
     private final Store store;
     private final Holdings holdings;
     private final StoredObject object;
+    private final boolean showsArguments;
 
     /** The cached state that is being explored, keyed by the request parameters that select it. */
     private final Map<List<String>, ObjectState> cached = new HashMap<>();
 
-    ConsoleObject(Store store, Holdings holdings, StoredObject object) {
+    ConsoleObject(Store store, Holdings holdings, StoredObject object, boolean showsArguments) {
+        this.showsArguments = showsArguments;
         this.store = store;
         this.holdings = holdings;
         this.object = object;
@@ -108,7 +110,7 @@ final class ConsoleObject {
         return positions;
     }
 
-    private static Optional<ConsoleJson> describe(LogEvent event) {
+    private Optional<ConsoleJson> describe(LogEvent event) {
         ConsoleJson entry = null;
         if (event instanceof LogEvent.Commit commit) {
             entry = call(commit.time(), Objects.toString(commit.method(), "(no journaled call)"), commit.arguments());
@@ -134,15 +136,16 @@ final class ConsoleObject {
     }
 
     /**
-     * Describes a call without showing its argument values. Secret arguments cannot be identified, because the
-     * parameter names are unknown.
+     * Describes a call. Any argument may be a secret, so the values appear only on request, and only if the names of
+     * the parameters are known, by which the obvious secrets are masked.
      */
-    private static ConsoleJson call(Instant time, String method, @Nullable State arguments) {
+    private ConsoleJson call(Instant time, String method, @Nullable State arguments) {
         String shown = "";
         if (arguments != null) {
-            shown = arguments.parts(arguments.root()).containsKey(".arg0")
-                    ? "(…)"
-                    : StateLine.of(ConsoleTree.masked(arguments, arguments.root()));
+            Map<String, ?> parts = arguments.parts(arguments.root());
+            shown = parts.isEmpty() || (showsArguments && !parts.containsKey(".arg0"))
+                    ? StateLine.of(ConsoleTree.masked(arguments, arguments.root()))
+                    : "(…)";
         }
         return new ConsoleJson().with("time", time).verbatim("text", method + shown);
     }

@@ -15,6 +15,9 @@ final class ConsolePoller<T> implements AutoCloseable {
     /** The minimum ratio of a pause to the duration of a reading, which limits the load on the source. */
     private static final int IDLE_FACTOR = 3;
 
+    /** The duration of a repeated reading after which its earlier value no longer counts as current. */
+    private static final int STALE_SECONDS = 60;
+
     private final Thread thread;
     private volatile @Nullable T value;
     private volatile @Nullable String failure;
@@ -67,6 +70,13 @@ final class ConsolePoller<T> implements AutoCloseable {
     @Nullable
     String failure() {
         return failure;
+    }
+
+    /** Returns why the value is not current: the last reading has failed, or the next one hangs; otherwise null. */
+    @Nullable
+    String outage() {
+        long seconds = busySeconds();
+        return value != null && seconds >= STALE_SECONDS ? "There has been no answer for " + seconds + " s." : failure;
     }
 
     /** Returns how long the current reading has taken; 0 between readings. */

@@ -6,12 +6,14 @@ import dev.reknit.runtime.view.BreakerView;
 import dev.reknit.runtime.view.GuardedView;
 import dev.reknit.runtime.view.PoolView;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,26 @@ final class ConsoleProblems {
 
     private final Set<ConsoleJson> errors = new LinkedHashSet<>();
     private final Set<ConsoleJson> warnings = new LinkedHashSet<>();
+    private final List<String> unchecked = new ArrayList<>();
+    private boolean isChecking;
+
+    /** Notes a source whose first reading must have ended before the absence of problems means anything. */
+    void await(ConsolePoller<?> source) {
+        isChecking |= source.value() == null && source.failure() == null;
+    }
+
+    boolean isChecking() {
+        return isChecking;
+    }
+
+    /** Notes something that the console cannot read with its options. */
+    void skip(String sentence) {
+        unchecked.add(sentence);
+    }
+
+    List<String> unchecked() {
+        return unchecked;
+    }
 
     void error(String page, String title, String detail, @Nullable String command) {
         errors.add(problem("error", page, title, detail).verbatim("command", command));
@@ -49,6 +71,13 @@ final class ConsoleProblems {
 
     void add(ConsoleProgram program) {
         ConsoleReading reading = program.reading();
+        program.pollers().forEach(this::await);
+        reading.rejectedSettings()
+                .forEach((place, reason) ->
+                        error("methods", "The settings of " + place + " are rejected", reason, null));
+        for (String each : program.closedWorkflowStores()) {
+            warning("workflows", "Store " + each + " no longer executes workflows", "Its runs are shown as last read.");
+        }
         addStores(reading);
         addBackups(reading);
         addClusters(program);
@@ -59,7 +88,9 @@ final class ConsoleProblems {
         }
         for (BreakerView each : reading.view().breakers()) {
             String title = "Breaker " + each.name() + " is " + words(each.state());
-            if (each.state().equals("OPEN") || each.state().equals("FORCED_OPEN")) {
+            if (each.state().equals("OPEN") && each.halfOpenInMillis() == 0) {
+                warning("methods", "Breaker " + each.name() + " awaits a trial call", "Its delay has passed.");
+            } else if (each.state().equals("OPEN") || each.state().equals("FORCED_OPEN")) {
                 String detail = "Failed calls: " + each.failures() + ". Rejected calls: " + each.rejected() + ".";
                 error("methods", title, detail, ConsoleLivePages.breakerCommand(program, each));
             } else if (!each.state().equals("CLOSED")) {
@@ -67,13 +98,14 @@ final class ConsoleProblems {
             }
         }
         reading.view().pools().forEach(this::addPool);
+        Function<GuardedView, String> names = ConsoleLivePages.names(reading.view());
         for (GuardedView each : reading.view().methods()) {
             Map<String, Double> rates = program.rates().recent(ConsoleRates.id(each));
             double failures = rates.getOrDefault("failures", 0d);
             if (failures > 0) {
                 warning(
                         "methods",
-                        "Calls of " + ConsoleLivePages.name(each) + " fail",
+                        "Calls of " + names.apply(each) + " fail",
                         String.format(
                                 Locale.ROOT, "%.1f of %.1f calls per second throw.", failures, rates.get("calls")));
             }
@@ -155,7 +187,7 @@ final class ConsoleProblems {
     }
 
     private void addClusters(ConsoleProgram program) {
-        String failure = program.clusters().failure();
+        String failure = program.clusters().outage();
         if (failure != null && program.outage() == null) {
             warning("cluster", "The cluster's status cannot be read", failure);
         }

@@ -2,6 +2,7 @@ package dev.reknit.cli.console;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.process.LiveProcess;
+import dev.reknit.cli.render.RunTexts;
 import dev.reknit.console.Query;
 import dev.reknit.console.Secrets;
 import dev.reknit.runtime.internal.Locations;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,16 +41,22 @@ public final class ConsoleProgram implements AutoCloseable {
     private final LiveProcess process;
     private final Map<String, String> properties;
     private final ConsoleRates rates = new ConsoleRates();
-    private final Deque<String> events = new ConcurrentLinkedDeque<>();
+    private final Deque<Event> events = new ConcurrentLinkedDeque<>();
+    private final RunProblems.Compensated compensated = new RunProblems.Compensated();
     private final Thread onExit = new Thread(this::detach);
     private final ConsolePoller<ConsoleReading> readings;
     private final ConsolePoller<Map<String, List<MemberStatus>>> clusters;
     private final ConsolePoller<Map<String, List<RunProblems.Problem>>> runProblems;
     private volatile Map<String, ? extends RunReader> workflows = Map.of();
+    private volatile Map<String, List<RunProblems.Problem>> lastRunProblems = Map.of();
     private volatile @Nullable Instant readAt;
+    private volatile boolean stopping;
     private long lastEvent;
     private boolean enabledCounting;
     private boolean detached;
+
+    /** A masked line of the log, and the qualified name of its method, which may be empty. */
+    record Event(String method, String line) {}
 
     public ConsoleProgram(long pid) throws IOException {
         this.pid = pid;
@@ -67,26 +75,41 @@ public final class ConsoleProgram implements AutoCloseable {
         }
         try {
             return reading.call();
-        } catch (UndeclaredThrowableException failure) {
+        } catch (UndeclaredThrowableException | IOException failure) {
+            if (failure.getCause() instanceof InstanceNotFoundException) {
+                throw new CannotException("It is closing a store, or shutting Reknit down.");
+            }
             throw new CannotException(
                     failure.getCause() instanceof JMException
                             ? "It runs an older Reknit than the console needs. Use: reknit status " + pid
-                            : "The connection failed: " + failure.getCause());
+                            : "The connection was lost.");
         }
     }
 
     private ConsoleReading read() throws IOException {
         ReknitMXBean runtime = process.proxies("Runtime", ReknitMXBean.class).values().stream()
                 .findFirst()
-                .orElseThrow(() -> new CannotException("It publishes no data yet. Reknit starts to once a store is"
-                        + " open or a method needs its policies, unless -Dreknit/jmx/enabled=false is set."));
+                .orElseThrow(
+                        () -> new CannotException(
+                                readAt != null
+                                        ? "It has shut Reknit down."
+                                        : "It publishes no data yet. Reknit starts to once a store is"
+                                                + " open or a method needs its policies, unless -Dreknit/jmx/enabled=false is set."));
         ConsoleReading reading = ConsoleReading.of(process, runtime);
+        // Asked after the reading, which lacks the stores that a shutdown hook has closed.
+        if (runtime.stopping()) {
+            stopping = true;
+            throw new CannotException("It is stopping.");
+        }
         Instant now = Instant.now();
         rates.add(now.toEpochMilli(), reading.view().methods());
         countSuccesses();
-        String[] lines = runtime.eventsAfter(lastEvent);
+        String[] lines = runtime.eventsWithMethodsAfter(lastEvent);
         lastEvent = Long.parseLong(lines[0]);
-        Stream.of(lines).skip(1).map(Secrets::mask).forEach(events::addFirst);
+        Stream.of(lines)
+                .skip(1)
+                .map(each -> each.split("\t", 2))
+                .forEach(each -> events.addFirst(new Event(each[0], Secrets.mask(each[1]))));
         for (int size = events.size(); size > MAX_EVENTS; size--) {
             events.removeLast();
         }
@@ -110,20 +133,32 @@ public final class ConsoleProgram implements AutoCloseable {
 
     private Map<String, List<RunProblems.Problem>> readRunProblems() throws IOException {
         workflows = process.workflows();
-        Map<String, List<RunProblems.Problem>> problems = new TreeMap<>();
-        workflows.forEach((store, runs) -> problems.put(store, RunProblems.of(runs, store)));
+        // A store that is closing has no bean, but still has its problems.
+        Map<String, List<RunProblems.Problem>> problems = new TreeMap<>(lastRunProblems);
+        workflows.forEach((store, runs) -> problems.put(store, RunProblems.of(runs, store, compensated)));
+        lastRunProblems = problems;
         return problems;
+    }
+
+    List<String> closedWorkflowStores() {
+        return runProblems().keySet().stream()
+                .filter(each -> !workflows.containsKey(each))
+                .toList();
+    }
+
+    List<ConsolePoller<?>> pollers() {
+        return List.of(readings, clusters, runProblems);
     }
 
     /** Returns the problems of each store that has workflows. */
     Map<String, List<RunProblems.Problem>> runProblems() {
-        return Objects.requireNonNullElse(runProblems.value(), Map.of());
+        return lastRunProblems;
     }
 
     /** Returns why the runs cannot be read; null if they can. */
     @Nullable
     String runsFailure() {
-        return runProblems.failure();
+        return runProblems.outage();
     }
 
     /** Answers a request of the workflow page, unless the process is known not to respond. */
@@ -131,9 +166,10 @@ public final class ConsoleProgram implements AutoCloseable {
         String outage = outage();
         RunReader runs = workflows.get(query.text("store"));
         if (outage != null || runs == null) {
-            throw new CannotException(Objects.requireNonNullElse(outage, "The store has no workflows."));
+            throw new CannotException(Objects.requireNonNullElse(outage, "The store executes no workflows."));
         }
-        return ConsoleRuns.page(runs, query);
+        String prefix = RunTexts.commandPrefix(pid, workflows.size() > 1 ? query.text("store") : null);
+        return ConsoleRuns.page(runs, query, prefix).with("isLive", true);
     }
 
     long pid() {
@@ -152,7 +188,12 @@ public final class ConsoleProgram implements AutoCloseable {
         return Locations.path(properties.getOrDefault("user.dir", "."));
     }
 
-    boolean hasEnded() {
+    /** Returns whether the process has ended, or has begun to. */
+    boolean isStopped() {
+        return stopping || hasEnded();
+    }
+
+    private boolean hasEnded() {
         return handle.isPresent() && !handle.get().isAlive();
     }
 
@@ -162,6 +203,8 @@ public final class ConsoleProgram implements AutoCloseable {
         String failure = readings.failure();
         if (hasEnded()) {
             return "Process " + pid + " has ended.";
+        } else if (stopping) {
+            return "Process " + pid + " is stopping.";
         } else if (readings.busySeconds() >= UNRESPONSIVE_SECONDS) {
             return "Process " + pid + " does not respond. It may be paused or overloaded.";
         }
@@ -186,8 +229,8 @@ public final class ConsoleProgram implements AutoCloseable {
         return rates;
     }
 
-    /** Returns the masked lines of the latest events, newest first. */
-    Stream<String> events() {
+    /** Returns the latest events, newest first. */
+    Stream<Event> events() {
         return events.stream();
     }
 

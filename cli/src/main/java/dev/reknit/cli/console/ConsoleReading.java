@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
  * @param backupTargets the backup target of each store
  * @param backupFailures for each store, why its last backup failed; empty if it did not fail, and absent if the outcome
  *     is unknown
+ * @param rejectedSettings why settings are not in effect, by their method, field or file
  */
 record ConsoleReading(
         ProgramView view,
@@ -28,9 +29,10 @@ record ConsoleReading(
         List<Lifetimes> lifetimes,
         Set<String> operable,
         Map<String, String> backupTargets,
-        Map<String, String> backupFailures) {
-    static final ConsoleReading EMPTY =
-            new ConsoleReading(ProgramView.of(List.of(), List.of()), Map.of(), List.of(), Set.of(), Map.of(), Map.of());
+        Map<String, String> backupFailures,
+        Map<String, String> rejectedSettings) {
+    static final ConsoleReading EMPTY = new ConsoleReading(
+            ProgramView.of(List.of(), List.of()), Map.of(), List.of(), Set.of(), Map.of(), Map.of(), Map.of());
 
     /** The package of the workflow engine, whose classes are woven too. */
     private static final String ENGINE = "dev.reknit.workflow.internal.";
@@ -55,7 +57,8 @@ record ConsoleReading(
                         .toList(),
                 process.beans("CircuitBreaker").keySet(),
                 targets,
-                failures);
+                failures,
+                runtime.rejectedSettings());
     }
 
     private static ProgramView withoutInternals(ProgramView view) {
@@ -67,7 +70,9 @@ record ConsoleReading(
                         each.policies().stream()
                                 .filter(policy -> !policy.name().equals("StepAttempt"))
                                 .toList(),
-                        each.numbers()))
+                        each.numbers(),
+                        each.disabled(),
+                        each.declaringType()))
                 .toList();
         List<AtomicView> atomics = view.atomics().stream()
                 .filter(each -> each.inDoubt() > 0

@@ -1,6 +1,7 @@
 package dev.reknit.cli.console;
 
 import dev.reknit.cli.render.RunTexts;
+import dev.reknit.cli.render.TraceSecrets;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.console.Query;
 import dev.reknit.console.Secrets;
@@ -11,22 +12,39 @@ import dev.reknit.workflow.internal.RunReader.Detail;
 import dev.reknit.workflow.internal.RunReader.Report;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
-import java.util.ArrayList;
+import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.operator.Remedies;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The data of the console's workflow page. */
 final class ConsoleRuns {
     private static final int PAGE = 50;
     private static final int MAX_RECORDS = 1_000;
+    private static final int MAX_TRACES = 10;
     private static final int MAX_DETAIL_COLUMNS = 400;
 
     private ConsoleRuns() {}
 
-    /** Returns the run with {@code name} and {@code key}, or else the counts and a page of runs, newest first. */
-    static ConsoleJson page(RunReader runs, Query query) {
-        ConsoleJson page = new ConsoleJson().with("paused", runs.isPaused());
+    /**
+     * Returns the run with {@code name} and {@code key}, or else the counts and a page of runs, newest first.
+     *
+     * @param prefix the beginning of the commands for these runs
+     */
+    static ConsoleJson page(RunReader runs, Query query, String prefix) {
+        long now = System.currentTimeMillis();
+        ConsoleJson page = new ConsoleJson()
+                .with("paused", runs.isPaused())
+                .verbatim("prefix", prefix)
+                .with("readAt", now);
         if (!query.text("name").isEmpty()) {
             Report report = RunTexts.report(runs, query.text("name"), query.text("key"));
             List<Detail> records = report.records();
@@ -38,21 +56,30 @@ final class ConsoleRuns {
                             RunTexts.awaitedChildren(runs, report).stream()
                                     .map(ConsoleRuns::row)
                                     .toList())
-                    .with("actions", actions(report))
+                    .verbatim(
+                            "remedies",
+                            report.remedies().stream()
+                                    .map(each -> remedy(prefix, each))
+                                    .toList())
                     .with("published", Operations.published(report))
                     .with("omitted", omitted)
                     .with("unreadCount", unread.size())
                     .with("unread", unread.stream().limit(PAGE).toList())
-                    .with("records", records.subList(omitted, records.size()));
+                    .verbatim("records", records(records.subList(omitted, records.size())));
         }
-        List<Summary> found = runs.search(selection(query), PAGE + 1);
+        // Later pages keep the time of the first, so that the command covers the runs of all pages.
+        long asOf = query.text("asOf").isEmpty() ? now : query.number("asOf", now);
+        RunReader.Query selection = selection(query, asOf);
+        List<Summary> found = runs.search(selection, PAGE + 1);
         return page.with("hasMore", found.size() > PAGE)
+                .with("readAt", asOf)
+                .verbatim("retryAll", retryAll(prefix, selection))
                 .verbatim("counts", runs.counts())
                 .verbatim(
                         "runs", found.stream().limit(PAGE).map(ConsoleRuns::row).toList());
     }
 
-    private static RunReader.Query selection(Query query) {
+    private static RunReader.Query selection(Query query, long asOf) {
         boolean retrying = query.text("state").equals("RETRYING");
         RunState state = Stream.of(RunState.values())
                 .filter(each -> each.name().equals(query.text("state")))
@@ -70,30 +97,47 @@ final class ConsoleRuns {
                         0,
                         false,
                         "");
-        long since = hours > 0 ? System.currentTimeMillis() - TimeUnit.HOURS.toMillis(hours) : 0;
-        return new RunReader.Query(query.text("workflow"), state, query.text("search"), since, retrying, true, after);
+        long since = hours > 0 ? asOf - TimeUnit.HOURS.toMillis(hours) : 0;
+        return new RunReader.Query(
+                query.text("workflow"), state, query.text("search").strip(), since, retrying, true, after, asOf, true);
     }
 
-    /** Returns the commands that the run accepts without a confirmation, and that have an effect. */
-    static List<String> actions(Report report) {
-        Summary summary = report.summary();
-        RunState state = summary.run().state();
-        boolean compensated =
-                report.records().stream().anyMatch(each -> each.entry().position() < 0);
-        List<String> actions = new ArrayList<>();
-        if ((state == RunState.BLOCKED && !Operations.needsForce(report))
-                || (state == RunState.FAILED && !compensated)
-                || (state == RunState.WAITING && summary.activity() == RunReader.Activity.RETRYING)) {
-            actions.add("retry");
+    /** Returns the command that selects the same runs as a query; null unless they are blocked or have failed. */
+    private static @Nullable String retryAll(String prefix, RunReader.Query of) {
+        RunState state = of.state();
+        if (state != RunState.BLOCKED && state != RunState.FAILED) {
+            return null;
         }
-        actions.addAll(
-                switch (state) {
-                    case RUNNING, WAITING, BLOCKED -> List.of("cancel", "abandon");
-                    case UNDOING -> List.of("abandon");
-                    case DONE -> List.of();
-                    case FAILED, CANCELLED -> List.of("delete");
-                });
-        return actions;
+        return prefix + " retry --state=" + state.name().toLowerCase(Locale.ROOT)
+                + (of.since() > 0 ? " --since=" + TimeUnit.MILLISECONDS.toHours(of.until() - of.since()) + "h" : "")
+                + " --as-of=" + Instant.ofEpochMilli(of.until())
+                + (of.keyPart().isEmpty() ? "" : " --ignore-case " + Remedies.quoted("--key-contains=" + of.keyPart()))
+                + Remedies.arguments(of.name().isEmpty() ? List.of() : List.of(of.name()));
+    }
+
+    /** The page puts the result that the operator enters between the head and the tail of the command. */
+    private static ConsoleJson remedy(String prefix, RunReader.Remedy remedy) {
+        return new ConsoleJson()
+                .verbatim("label", remedy.label())
+                .verbatim("head", prefix + " " + remedy.action())
+                .verbatim("valueOption", remedy.valueOption())
+                .verbatim("tail", Remedies.arguments(remedy.arguments()));
+    }
+
+    /** Only the last few distinct stack traces are included, but in full, since the root cause is at the end. */
+    private static List<ConsoleJson> records(List<Detail> records) {
+        TraceSecrets secrets = new TraceSecrets(records);
+        Set<String> traces = new HashSet<>();
+        Deque<ConsoleJson> rows = new ArrayDeque<>();
+        for (int i = records.size() - 1; i >= 0; i--) {
+            Detail each = records.get(i);
+            boolean hasTrace = !each.trace().isEmpty() && traces.size() < MAX_TRACES && traces.add(each.trace());
+            rows.addFirst(new ConsoleJson()
+                    .with("entry", each.entry())
+                    .with("message", each.message())
+                    .verbatim("trace", hasTrace ? secrets.mask(each.trace()) : ""));
+        }
+        return List.copyOf(rows);
     }
 
     private static ConsoleJson row(Summary summary) {
@@ -106,6 +150,11 @@ final class ConsoleRuns {
                 .with("activity", summary.activity())
                 .with("created", run.created())
                 .with("changed", summary.changed())
+                .with(
+                        "due",
+                        run.state() == RunState.WAITING && !run.reason().equals(StoredRun.KEEPS_THREAD)
+                                ? run.due()
+                                : null)
                 .with("hangs", RunProblems.hangs(summary))
                 .verbatim("detail", detail(summary));
     }
@@ -124,8 +173,8 @@ final class ConsoleRuns {
         String span = length < 120
                 ? length + " s"
                 : length < 7_200
-                        ? length / 60 + " min"
-                        : length < 172_800 ? length / 3_600 + " h" : length / 86_400 + " d";
+                        ? Math.round(length / 60d) + " min"
+                        : length < 172_800 ? Math.round(length / 3_600d) + " h" : Math.round(length / 86_400d) + " d";
         return span + (seconds > 0 ? " from now" : " ago");
     }
 }

@@ -6,8 +6,6 @@ import dev.reknit.cli.location.StorePlace;
 import dev.reknit.console.Endpoint;
 import dev.reknit.console.Query;
 import dev.reknit.console.RequestException;
-import dev.reknit.runtime.durable.BackupTarget;
-import dev.reknit.runtime.store.KeyProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,28 +25,27 @@ public final class ConsoleSession implements AutoCloseable {
     private static final int MAX_PROBLEMS = 200;
 
     private final @Nullable ConsoleProgram program;
-    private final @Nullable KeyProvider keys;
+    private final ConsoleOptions options;
     private final String title;
     private final ConsoleBackups backups;
     private final Map<String, ConsoleStore> stores = new ConcurrentHashMap<>();
 
-    public ConsoleSession(ConsoleProgram program, @Nullable KeyProvider keys, @Nullable BackupTarget repository) {
+    public ConsoleSession(ConsoleProgram program, ConsoleOptions options) {
         this.program = program;
-        this.keys = keys;
+        this.options = options;
         title = program.name();
-        backups = new ConsoleBackups(keys, repository);
+        backups = new ConsoleBackups(options.keys(), options.repository());
     }
 
-    public ConsoleSession(StorePlace place, @Nullable KeyProvider keys, @Nullable BackupTarget repository)
-            throws IOException {
+    public ConsoleSession(StorePlace place, ConsoleOptions options) throws IOException {
         this.program = null;
-        this.keys = keys;
-        if (place.objects().isEmpty() && !place.hasSharedRuns(keys)) {
+        this.options = options;
+        if (place.objects().isEmpty() && !place.hasSharedRuns(options.keys())) {
             place.openToRead().close(); // Fails before the server starts if there is no store.
         }
         title = place.toString();
-        backups = new ConsoleBackups(keys, repository);
-        ConsoleStore store = new ConsoleStore(place, keys);
+        backups = new ConsoleBackups(options.keys(), options.repository());
+        ConsoleStore store = new ConsoleStore(place, options);
         store.verify();
         store.watchRuns();
         stores.put("", store);
@@ -64,7 +61,7 @@ public final class ConsoleSession implements AutoCloseable {
         endpoints.put("objects", query -> store(query).objects(query));
         endpoints.put(
                 "runs",
-                query -> program == null || program.hasEnded() ? store(query).runs(query) : program.runs(query));
+                query -> program == null || program.isStopped() ? store(query).runs(query) : program.runs(query));
         endpoints.put("history", query -> store(query).object(query, ConsoleObject::history));
         endpoints.put("state", query -> store(query).object(query, ConsoleObject::state));
         endpoints.put("difference", query -> store(query).object(query, ConsoleObject::difference));
@@ -100,14 +97,16 @@ public final class ConsoleSession implements AutoCloseable {
             problems.add(program);
             backups.watch(reading());
         }
-        backups.report(problems);
+        backups.report(problems, reading());
         List<ConsoleJson> all = problems.all();
         return status.with("problemCount", all.size())
+                .with("isChecking", problems.isChecking())
+                .with("unchecked", problems.unchecked())
                 .verbatim("problems", all.stream().limit(MAX_PROBLEMS).toList());
     }
 
     private ConsoleStore store(Query query) {
-        return stores.computeIfAbsent(query.text("store"), name -> new ConsoleStore(locate(name), keys));
+        return stores.computeIfAbsent(query.text("store"), name -> new ConsoleStore(locate(name), options));
     }
 
     private StorePlace locate(String name) {

@@ -9,9 +9,12 @@ import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.ClusterFiles;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.process.FolderOwner;
 import dev.reknit.cli.render.FindingsReport;
+import dev.reknit.cli.render.RunTexts;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.console.Query;
+import dev.reknit.console.Secrets;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
@@ -47,6 +50,8 @@ final class ConsoleStore implements AutoCloseable {
 
     private final StorePlace place;
     private final @Nullable KeyProvider keys;
+    private final ConsoleOptions options;
+    private final RunProblems.Compensated compensated = new RunProblems.Compensated();
     private volatile @Nullable ConsolePoller<Verdict> verification;
     private volatile @Nullable ConsolePoller<List<RunProblems.Problem>> runProblems;
     private volatile @Nullable String encounteredDamage;
@@ -66,9 +71,10 @@ final class ConsoleStore implements AutoCloseable {
 
     private record Verdict(String summary, List<String> damage) {}
 
-    ConsoleStore(StorePlace place, @Nullable KeyProvider keys) {
+    ConsoleStore(StorePlace place, ConsoleOptions options) {
         this.place = place;
-        this.keys = keys;
+        this.options = options;
+        keys = options.keys();
     }
 
     /** Starts the checks of {@code reknit verify} in the background. */
@@ -101,7 +107,7 @@ final class ConsoleStore implements AutoCloseable {
 
     private List<RunProblems.Problem> problemsOfRows() {
         try (RunStore rows = place.sharedRuns(keys)) {
-            return rows == null ? List.of() : RunProblems.of(new Operations(rows), "");
+            return rows == null ? List.of() : RunProblems.of(new Operations(rows), "", compensated);
         }
     }
 
@@ -111,7 +117,7 @@ final class ConsoleStore implements AutoCloseable {
         }
         try (Folder folder = place.pin()) {
             StoreView view = StoreArguments.view(folder, keys);
-            return RunProblems.of(new SavedRuns(view, Holdings.of(view), place), "");
+            return RunProblems.of(new SavedRuns(view, Holdings.of(view), place), "", compensated);
         }
     }
 
@@ -137,10 +143,6 @@ final class ConsoleStore implements AutoCloseable {
     String verification() {
         ConsolePoller<Verdict> poller = Objects.requireNonNull(verification);
         Verdict verdict = poller.value();
-        ConsolePoller<?> runs = runProblems;
-        if (runs != null && runs.value() == null && runs.failure() == null) {
-            return null;
-        }
         return verdict == null ? poller.failure() : verdict.summary;
     }
 
@@ -157,9 +159,13 @@ final class ConsoleStore implements AutoCloseable {
             to.error("objects", "The store cannot be verified", failure, command);
         }
         ConsolePoller<List<RunProblems.Problem>> runs = runProblems;
+        if (poller != null) {
+            to.await(poller);
+        }
         if (runs != null) {
+            to.await(runs);
             to.addRuns(Objects.requireNonNullElse(runs.value(), List.of()));
-            String unreadable = runs.failure();
+            String unreadable = runs.outage();
             if (unreadable != null && verdict != null && damage == null) {
                 to.warning("workflows", "The runs cannot be read", unreadable);
             }
@@ -228,7 +234,8 @@ final class ConsoleStore implements AutoCloseable {
         return read(query, () -> {
             if (selected == null || !selected.identity().equals(identity)) {
                 Index current = index(shared.getOrDefault(identity, place));
-                selected = new ConsoleObject(current.view, current.holdings, current.holdings.object(identity));
+                selected = new ConsoleObject(
+                        current.view, current.holdings, current.holdings.object(identity), options.showsArguments());
             }
             return answer.apply(selected, query).verbatim("place", place.forCommand());
         });
@@ -236,15 +243,25 @@ final class ConsoleStore implements AutoCloseable {
 
     /** Answers a request of the workflow page. */
     ConsoleJson runs(Query query) {
+        String prefix = RunTexts.commandPrefix(place, options.keyOptions());
         try (RunStore rows = place.sharedRuns(keys)) {
             if (rows != null) {
-                return ConsoleRuns.page(new Operations(rows), query).verbatim("url", place.forCommand());
+                return ConsoleRuns.page(new Operations(rows), query, prefix)
+                        .with("isLive", true)
+                        .with(
+                                "caveat",
+                                prefix.contains(Secrets.MASK) ? "Replace *** by the database's password." : null);
             }
         }
+        String caveat = place.pathIfAny() == null
+                ? "Replace the URL by the process id of the application, which alone can change these runs."
+                : FolderOwner.pid(place.pathIfAny()) == null ? "Start the application before you run a command." : null;
         return read(
                 query,
                 () -> shared.isEmpty()
-                        ? ConsoleRuns.page(new SavedRuns(index(place).view, index(place).holdings, place), query)
+                        ? ConsoleRuns.page(
+                                        new SavedRuns(index(place).view, index(place).holdings, place), query, prefix)
+                                .with("caveat", caveat)
                         : new ConsoleJson().with("runs", List.of()).with("counts", List.of()));
     }
 

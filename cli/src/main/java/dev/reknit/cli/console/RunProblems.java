@@ -9,6 +9,7 @@ import dev.reknit.workflow.internal.RunReader.Summary;
 import dev.reknit.workflow.internal.RunStore.Count;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,18 +41,37 @@ final class RunProblems {
      */
     record Problem(boolean isError, String title, String detail, Map<String, String> link) {}
 
+    /** Remembers which failed runs were compensated, since only their records show that. Not thread-safe. */
+    static final class Compensated {
+        private final Map<Run, Boolean> known = new HashMap<>();
+
+        private boolean test(RunReader runs, Run run) {
+            if (known.size() > 10 * MAX_EXECUTING) {
+                known.clear();
+            }
+            return known.computeIfAbsent(run, any -> {
+                RunReader.History history = runs.find(run.name(), run.key());
+                return history != null
+                        && history.records().stream()
+                                .anyMatch(each -> each.kind().equals("UNDO"));
+            });
+        }
+    }
+
     private final RunReader runs;
+    private final Compensated compensated;
     private final String store;
     private final long now = System.currentTimeMillis();
     private final List<Problem> found = new ArrayList<>();
 
-    private RunProblems(RunReader runs, String store) {
+    private RunProblems(RunReader runs, String store, Compensated compensated) {
         this.runs = runs;
+        this.compensated = compensated;
         this.store = store;
     }
 
-    static List<Problem> of(RunReader runs, String store) {
-        RunProblems problems = new RunProblems(runs, store);
+    static List<Problem> of(RunReader runs, String store, Compensated compensated) {
+        RunProblems problems = new RunProblems(runs, store, compensated);
         problems.find();
         return problems.found;
     }
@@ -62,18 +82,11 @@ final class RunProblems {
 
     private void find() {
         List<Count> counts = runs.counts();
-        Predicate<Summary> any = each -> true;
         for (RunState state :
                 counts.stream().map(Count::state).distinct().sorted().toList()) {
             switch (state) {
-                case BLOCKED -> add(true, sample(state, 0, SAMPLE), any, "is blocked", "are blocked");
-                case FAILED ->
-                    add(
-                            true,
-                            sample(state, now - RECENT_MILLIS, SAMPLE),
-                            any,
-                            "has failed in the last hour",
-                            "have failed in the last hour");
+                case BLOCKED -> add(true, sample(state, 0, SAMPLE), each -> true, "is blocked", "are blocked");
+                case FAILED -> addFailed();
                 case WAITING -> addRetrying(sample(state, 0, SAMPLE));
                 case RUNNING, UNDOING -> addExecuting(sample(state, 0, MAX_EXECUTING));
                 case DONE, CANCELLED -> {}
@@ -93,6 +106,23 @@ final class RunProblems {
         Query query = new Query("", state, "", since, state == RunState.WAITING, true, null);
         List<Summary> newest = runs.search(query, limit);
         return new Sample(query, newest, newest.size() == limit);
+    }
+
+    /** A run that was compensated has ended in a consistent state, and needs no operator. */
+    private void addFailed() {
+        Predicate<Summary> isLeftOver = each -> !compensated.test(runs, each.run());
+        Sample sample = sample(RunState.FAILED, now - RECENT_MILLIS, SAMPLE);
+        if (sample.isPartial && !sample.runs.stream().allMatch(isLeftOver)) {
+            sample = sample(RunState.FAILED, now - RECENT_MILLIS, MAX_EXECUTING);
+        }
+        add(true, sample, isLeftOver, "has failed in the last hour", "have failed in the last hour");
+        if (sample.isPartial && sample.runs.stream().noneMatch(isLeftOver)) {
+            found.add(new Problem(
+                    false,
+                    "Over " + MAX_EXECUTING + " runs have failed in the last hour",
+                    "The newest were compensated. The others are not checked.",
+                    Map.of("store", store, "state", "FAILED", "hours", "1")));
+        }
     }
 
     private void addRetrying(Sample sample) {

@@ -3,6 +3,7 @@ package dev.reknit.cli.location;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.KeyRing;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,6 +21,14 @@ public class KeyArguments {
             paramLabel = "NAME",
             description = "The environment variable that holds the keys of an encrypted store.")
     private @Nullable String keyVariable;
+
+    /** Returns these options for a suggested command, which may run in another folder. */
+    public final List<String> forCommand() {
+        if (keyFile != null) {
+            return List.of("--key-file=" + keyFile.toAbsolutePath());
+        }
+        return keyVariable == null ? List.of() : List.of("--key-variable=" + keyVariable);
+    }
 
     /** Returns the keys, or null if none were given. */
     public final @Nullable KeyProvider keys() {

@@ -1,6 +1,7 @@
 package dev.reknit.cli.render;
 
 import dev.reknit.cli.exit.CannotException;
+import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.Operations;
@@ -10,10 +11,13 @@ import dev.reknit.workflow.internal.RunReader.Report;
 import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunReader.Summary;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.operator.Remedies;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the activity of a run, or why it has stopped, for the command line and the console. */
 public final class RunTexts {
@@ -88,6 +92,19 @@ public final class RunTexts {
                 .flatMap(each -> Stream.ofNullable(runs.report(each.name(), each.key())))
                 .map(Report::summary)
                 .toList();
+    }
+
+    /** Returns the beginning of the commands for the runs of a store, given the options for its keys. */
+    public static String commandPrefix(StorePlace place, List<String> keys) {
+        Path folder = place.pathIfAny();
+        String where =
+                folder == null ? place.forCommand() : folder.toAbsolutePath().toString();
+        return Remedies.prefix(Stream.concat(Stream.of(where), keys.stream()).toList());
+    }
+
+    /** Returns the beginning of the commands for the runs of a process. A null store stands for its only one. */
+    public static String commandPrefix(long pid, @Nullable String store) {
+        return Remedies.prefix(store == null ? List.of("" + pid) : List.of("" + pid, "--store=" + store));
     }
 
     public static String label(String name, String key) {

@@ -40,6 +40,20 @@ class ConsoleTest {
                 .replace('"', '\'');
     }
 
+    private static ConsoleOptions options(boolean showsArguments) {
+        return new ConsoleOptions(null, List.of(), null, showsArguments);
+    }
+
+    @Test
+    void arguments_areHiddenByDefault() throws IOException {
+        Shelf.fill(folder);
+        try (ConsoleSession session = new ConsoleSession(new StorePlace(folder), options(false))) {
+            assertThat(get(session, "history", Map.of("name", "com.acme.OrderBook", "key", "main")))
+                    .contains("place(…)")
+                    .doesNotContain("number =");
+        }
+    }
+
     @Test
     void badArguments_failBeforeTheServerStarts() throws IOException {
         assertThat(Shelf.run("console", folder).err()).contains("is not a store");
@@ -55,7 +69,7 @@ class ConsoleTest {
     @Test
     void commandLogging_showsCallsAndComparesCheckpoints() throws IOException {
         Shelf.fill(folder);
-        try (ConsoleSession session = new ConsoleSession(new StorePlace(folder), null, null)) {
+        try (ConsoleSession session = new ConsoleSession(new StorePlace(folder), options(true))) {
             Map<String, String> main = Map.of("name", "com.acme.OrderBook", "key", "main");
             assertThat(get(session, "history", main)).contains("place(number = 14", "'remark':'command'");
             assertThat(get(session, "difference", main)).contains("'before':'125','after':'126'");
@@ -69,7 +83,7 @@ class ConsoleTest {
     @Test
     void packedObjects_areFoundAndComparedWithTheirLaterCommits() throws IOException {
         new PackedStore(folder, Shelf.SETTINGS);
-        try (ConsoleSession session = new ConsoleSession(new StorePlace(folder), null, null)) {
+        try (ConsoleSession session = new ConsoleSession(new StorePlace(folder), options(true))) {
             assertThat(get(session, "objects", Map.of("prefix", PackedStore.town(10))))
                     .contains(PackedStore.town(10), "'next':null")
                     .doesNotContain(PackedStore.town(12));
@@ -172,7 +186,8 @@ class ConsoleTest {
                 "ft.store.ship.lag{store=\"far\"}", 61_000_000_000L,
                 "ft.store.unavailable{store=\"db\"}", 1L,
                 "ft.store.unavailable{store=\"fresh\"}", 0L);
-        var reading = new ConsoleReading(ConsoleReading.EMPTY.view(), meters, List.of(), Set.of(), Map.of(), Map.of());
+        var reading = new ConsoleReading(
+                ConsoleReading.EMPTY.view(), meters, List.of(), Set.of(), Map.of(), Map.of(), Map.of());
         ConsoleProblems problems = new ConsoleProblems();
         problems.addBackups(reading);
         problems.addStores(reading);

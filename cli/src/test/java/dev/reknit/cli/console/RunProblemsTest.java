@@ -84,7 +84,8 @@ class RunProblemsTest {
                         run("orphan", RunState.RUNNING, Activity.STRANDED, longAgo, "", ""),
                         run("queued", RunState.WAITING, Activity.QUEUED, longAgo, "", ""),
                         run("old", RunState.FAILED, Activity.NONE, longAgo, "", ""))),
-                "default");
+                "default",
+                new RunProblems.Compensated());
 
         assertThat(problems)
                 .map(RunProblems.Problem::title)
@@ -107,7 +108,7 @@ class RunProblemsTest {
         IntStream.range(0, 5).forEach(i -> runs.add(failed("c" + i, "charge", "card declined for c" + i)));
         IntStream.range(0, 2).forEach(i -> runs.add(failed("d" + i, "charge", "ledger database is read-only")));
 
-        assertThat(RunProblems.of(new Given(runs), "default"))
+        assertThat(RunProblems.of(new Given(runs), "default", new RunProblems.Compensated()))
                 .map(each ->
                         each.title().charAt(0) + " " + each.detail().replace("java.lang.IllegalStateException: ", ""))
                 .containsExactly(
@@ -122,7 +123,7 @@ class RunProblemsTest {
         IntStream.range(0, 50).forEach(i -> runs.add(failed("k" + i, "charge", "declined " + i + ".50")));
         List.of("ann", "bob", "eve").forEach(name -> runs.add(failed("m" + name, "mail", name + " is unknown")));
 
-        assertThat(RunProblems.of(new Given(runs), "default"))
+        assertThat(RunProblems.of(new Given(runs), "default", new RunProblems.Compensated()))
                 .map(each -> each.title().split(" ")[0])
                 .containsExactly("50", "3");
     }
@@ -133,7 +134,7 @@ class RunProblemsTest {
                 .mapToObj(i -> failed("k" + i, "charge", i < 47 ? "HTTP 503" : "HTTP 401"))
                 .toList();
 
-        assertThat(RunProblems.of(new Given(runs), "default"))
+        assertThat(RunProblems.of(new Given(runs), "default", new RunProblems.Compensated()))
                 .map(each -> each.title().split(" ")[0])
                 .containsExactly("47", "3");
     }
@@ -144,9 +145,12 @@ class RunProblemsTest {
                 .mapToObj(i -> failed("k" + i, "step" + i, "request " + i))
                 .toList();
 
-        assertThat(RunProblems.of(new Given(runs), "default")).hasSize(6).last().satisfies(rest -> {
-            assertThat(rest.title()).startsWith("45 runs of order");
-            assertThat(rest.detail()).startsWith("For various reasons");
-        });
+        assertThat(RunProblems.of(new Given(runs), "default", new RunProblems.Compensated()))
+                .hasSize(6)
+                .last()
+                .satisfies(rest -> {
+                    assertThat(rest.title()).startsWith("45 runs of order");
+                    assertThat(rest.detail()).startsWith("For various reasons");
+                });
     }
 }

@@ -43,7 +43,8 @@ function repository({target, failure, backups, count, ageSeconds, unreadable}, o
         'Backup': each => `${each.number} ${each.name}`,
         'Ended': each => dateTime(each.ended),
         'Source': each => each.source,
-        'State': each => each.missed.length ? badge('warning', 'incomplete') : badge('good', 'complete'),
+        'State': each => unreadable[each.number] ? badge('error', 'unreadable')
+          : each.missed.length ? badge('warning', 'incomplete') : badge('good', 'complete'),
         '>Size': each => bytes(each.bytes),
         '>Command': each => command(shell('reknit', 'restore', target, '--backup', each.number, '--to', 'restored')),
       }, 'It has no backups.'),

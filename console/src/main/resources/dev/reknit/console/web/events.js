@@ -8,10 +8,10 @@ const {b, button, code, div, li, ol} = tags;
 const LINE = /^(\S+) (\S+) (\S+) - (.*?)(?: ((?:code|eventCode)=.*))?$/s;
 const TONES = {ERROR: 'error', WARN: 'warning'};
 
-export function Events({about = ''}) {
+export function Events({method}) {
   const [filter, setFilter] = useState('');
   const [paused, setPaused] = useState(false);
-  const result = useApi('events', {filter: `${about} ${filter}`}, !paused);
+  const result = useApi('events', {method, filter}, !paused);
   const tools = div({class: 'tools'},
     filterBox('Filter by level, code or method', filter, setFilter),
     button({onClick: () => setPaused(!paused)}, paused ? 'Resume' : 'Pause'));

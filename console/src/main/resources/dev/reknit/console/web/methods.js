@@ -4,9 +4,9 @@ import {Charts} from './charts.js';
 import {h, tags, useState} from './dom.js';
 import {Events} from './events.js';
 import {duration, number, percent, words} from './format.js';
-import {badge, card, command, filterBox, loaded, muted, reliability, table} from './widgets.js';
+import {badge, card, command, filterBox, loaded, muted, reliability, settings, table} from './widgets.js';
 
-const {a, b, code, div, p} = tags;
+const {a, b, div, p} = tags;
 const TONES = {CLOSED: 'good', OPEN: 'error', FORCED_OPEN: 'error'};
 
 export const Methods = ({parameters: {id}}) => id ? h(Method, {id, key: id}) : h(AllMethods);
@@ -41,7 +41,8 @@ function methods(rows) {
   const rank = ({rates}) => rates.failures ? 0 : rates.fallbacks + rates.retries + rates.rejections ? 1 : 2;
   return table(rows.sort((one, other) => rank(one) - rank(other)), {
     'Method': each => a({href: href('methods', {id: each.id}), title: each.id}, each.name),
-    'Policies': each => div({class: 'tools'}, each.policies.map(name => badge('', name))),
+    'Policies': each => div({class: 'tools'}, each.policies.map(name => badge('', name)),
+      each.disabled.map(({name}) => badge('warning', `${name} off`))),
     ...counts({
       'Calls/s': 'calls', 'Failures/s': 'failures', 'Fallbacks/s': 'fallbacks', 'Retries/s': 'retries',
       'Rejections/s': 'rejections',
@@ -60,21 +61,12 @@ function Method({id}) {
   return loaded(useLive('method', {id}), method => [
     p({class: 'trail'}, a({href: href('methods')}, 'All methods'), ' / ', b(id)),
     h(Charts, {method: id}),
-    div({class: 'columns'}, method.view.policies.map(policy)),
+    div({class: 'columns'}, method.view.policies.map(policy),
+      method.view.disabled.map(each => settings(each, badge('warning', 'off')))),
     reliability(method.reliability),
-    h(Events, {about: method.name}),
+    h(Events, {method: method.site}),
   ]);
 }
 
-// The folder of a file is in the tooltip.
-const origin = from => div({class: 'origin', title: from}, from.replace(/^.*[/\\](?=[^/\\]+:\d+$)/, ''));
-
-function policy({name, values}, index, all) {
-  const isDefault = value => value.from === 'default';
-  return card(`@${name}`, all.length > 1 && muted(index ? `inside @${all[index - 1].name}` : 'outermost'),
-    table(values.toSorted((one, other) => isDefault(one) - isDefault(other)), {
-      'Attribute': each => each.attribute,
-      'Value': each => code(each.value),
-      'Origin': each => isDefault(each) ? muted(each.from) : origin(each.from),
-    }, 'It has no attributes.'));
-}
+const policy = (view, index, all) =>
+  settings(view, all.length > 1 && muted(index ? `inside @${all[index - 1].name}` : 'outermost'));

@@ -9,7 +9,11 @@ import {badge, card, command, muted, note, table} from './widgets.js';
 const {a, div, li, p, ul} = tags;
 
 export function Overview({status}) {
-  return [problems(status), status.pid ? [h(Charts), h(Events), stores(status.stores)] : verification(status)];
+  return [
+    problems(status),
+    status.unchecked.map(each => note(each)),
+    status.pid ? [h(Charts), h(Events), stores(status.stores)] : verification(status),
+  ];
 }
 
 function problems(status) {
@@ -22,8 +26,7 @@ function problems(status) {
         div(a({href: href(each.page, each.parameters)}, each.title), p({class: 'muted'}, each.detail)),
         command(each.command)))));
   }
-  const isKnown = status.pid ? status.readAt : status.verification;
-  return !status.outage && (isKnown ? p({class: 'healthy'}, 'Nothing is wrong.') : note('Checking…'));
+  return !status.outage && (status.isChecking ? note('Checking…') : p({class: 'healthy'}, 'Nothing is wrong.'));
 }
 
 const stores = all => all.length > 0 && card('Stores', null, table(all, {

@@ -63,6 +63,19 @@ function Table({rows, columns}) {
       button({onClick: () => setLimit(limit + 4 * ROWS)}, `Show more (${number(rows.length - limit)} left)`)));
 }
 
+// The folder of a file is in the tooltip.
+const origin = from => div({class: 'origin', title: from}, from.replace(/^[^,]*[/\\](?=[^/\\]+:\d+$)/, ''));
+
+/** Shows the attributes of a policy with their origins, the defaults last. */
+export function settings({name, values}, remark) {
+  const isDefault = value => value.from === 'default';
+  return card(`@${name}`, remark, table(values.toSorted((one, other) => isDefault(one) - isDefault(other)), {
+    'Attribute': each => each.attribute,
+    'Value': each => code({class: 'whole'}, each.value),
+    'Origin': each => isDefault(each) ? muted(each.from) : origin(each.from),
+  }, 'It has no attributes.'));
+}
+
 export function reliability(bySubject) {
   const hours = value => duration(value * 3600);
   const bounds = ({low, high}) => high == null ? `at least ${hours(low)}` : `${hours(low)} to ${hours(high)}`;

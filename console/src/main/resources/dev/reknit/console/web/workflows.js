@@ -1,10 +1,10 @@
 // The runs of workflows, and the records of one run on a timeline.
 import {go, href, useApi} from './api.js';
 import {h, tags, useState} from './dom.js';
-import {dateTime, duration, number, shell, words} from './format.js';
+import {dateTime, duration, number, shell, time, words} from './format.js';
 import {alert, badge, card, command, loaded, muted, note, table, textBox} from './widgets.js';
 
-const {a, button, details, div, form, option, pre, select, span, summary} = tags;
+const {a, button, details, div, form, input, option, pre, select, span, summary} = tags;
 
 const TONES = {
   RUNNING: 'good', WAITING: 'accent', BLOCKED: 'error', UNDOING: 'warning', DONE: 'good', FAILED: 'error',
@@ -12,7 +12,6 @@ const TONES = {
 };
 const STATES = Object.keys(TONES);
 const PERIODS = {'': 'Any time', 1: 'Last hour', 24: 'Last day', 168: 'Last week'};
-const MAX_TRACES = 10;
 
 function stateBadge({state, activity, hangs}) {
   if (activity === 'STRANDED') return badge('error', 'no owner');
@@ -20,34 +19,38 @@ function stateBadge({state, activity, hangs}) {
   return badge(hangs ? 'warning' : TONES[state], words(state));
 }
 
-const when = time => span({class: 'nowrap'}, dateTime(time));
+const when = instant => span({class: 'nowrap'}, dateTime(instant));
 
 export function Workflows({status, parameters}) {
   if (status.pid && !status.workflowStores.length) {
-    return card('Workflows', null, note('The application serves no workflows.'));
+    const isKnown = !status.outage && !status.isChecking;
+    return card('Workflows', null, note(isKnown ? 'The application serves no workflows.' : 'No runs have been read.'));
   }
-  return h(Runs, {status, parameters: {store: status.workflowStores[0], ...parameters}});
+  return h(Runs, {key: JSON.stringify([parameters.name, parameters.key]), status, parameters: {store: status.workflowStores[0], ...parameters}});
 }
+
+const selectionIn = ({store, workflow, state, hours, search}) => ({store, workflow, state, hours, search});
 
 function Runs({status, parameters}) {
   const {store, name, key} = parameters;
   const [generation, setGeneration] = useState(Date.now);
-  const result = useApi('runs', {...parameters, generation});
-  const action = (...parts) => command(shell('reknit', 'runs', status.pid ?? result.data.url ?? 'PID',
-    status.workflowStores.length > 1 ? `--store=${store}` : null, ...parts));
-  const refresh = button({type: 'button', onClick: () => setGeneration(Date.now())}, 'Refresh');
-  const paused = result.data?.paused && alert('Workflows are paused. ', action('resume'));
+  const [isLive, setLive] = useState(false);
+  const result = useApi('runs', {...parameters, generation}, Boolean(name) && isLive);
+  if (result.data && Boolean(result.data.isLive) !== isLive) setLive(!isLive);
+  const reload = () => setGeneration(Date.now());
+  const refresh = div({class: 'tools'}, result.data?.readAt && muted(`As of ${time(result.data.readAt)}`),
+    button({type: 'button', onClick: () => (parameters.asOf ? go('workflows', selectionIn(parameters)) : reload())},
+      'Refresh'));
+  const paused = result.data?.paused && alert('Workflows are paused. ', command(`${result.data.prefix} resume`));
   if (name) {
-    const onRun = verb => action(verb, key?.startsWith('-') ? '--' : null, name, key);
     return card(`${name} ${key}`, div({class: 'tools'}, a({href: href('workflows', {store})}, 'All runs'), refresh),
-      paused, loaded(result, data => timeline(data, onRun, store)));
+      paused, result.data && result.error && alert(result.error), loaded(result, data => timeline(data, store)));
   }
-  const {workflow, state, hours, search} = parameters;
-  const selection = {store, workflow, state, hours, search};
+  const selection = selectionIn(parameters);
   return [
     card('Workflows', refresh, paused, loaded(result, data => counts(data.counts, store))),
-    card('Runs, newest first', filters(status.workflowStores, result.data?.counts ?? [], selection),
-      result.data && listing(result.data, selection, parameters.afterName, action)),
+    card('Runs, newest first', filters(status.workflowStores, result.data?.counts ?? [], selection, reload),
+      result.data && listing(result.data, selection, parameters.afterName)),
   ];
 }
 
@@ -64,14 +67,19 @@ function counts(all, store) {
   }, 'The store has no runs.');
 }
 
-function filters(stores, all, selection) {
+function filters(stores, all, selection, reload) {
+  const apply = ({elements}, change) => {
+    const target = href('workflows', {...selection, search: elements.search.value.trim() || null, ...change});
+    if (target === location.hash) reload();
+    location.hash = target;
+  };
   const choice = (label, parameter, options) => select({
     'aria-label': label, value: selection[parameter] ?? '',
-    onChange: event => go('workflows', {...selection, [parameter]: event.target.value}),
+    onChange: ({target}) => apply(target.form, {[parameter]: target.value}),
   }, options.map(([value, text]) => option({value}, text)));
   const search = event => {
     event.preventDefault();
-    go('workflows', {...selection, search: event.target.elements.search.value});
+    apply(event.target);
   };
   const workflows = [...new Set([...all.map(each => each.name), selection.workflow].filter(Boolean))].sort();
   return form({class: 'tools', onSubmit: search},
@@ -83,8 +91,8 @@ function filters(stores, all, selection) {
     button('Search'));
 }
 
-function listing({runs, hasMore}, selection, isLaterPage, action) {
-  const {store, workflow, state, hours, search} = selection;
+function listing({runs, hasMore, readAt, retryAll, caveat}, selection, isLaterPage) {
+  const {store} = selection;
   const last = runs.at(-1);
   return [
     table(runs, {
@@ -99,32 +107,47 @@ function listing({runs, hasMore}, selection, isLaterPage, action) {
     }, 'No runs found.'),
     (hasMore || isLaterPage) && div({class: 'note pager'},
       isLaterPage && a({href: href('workflows', selection)}, 'First page'),
-      hasMore && a(
-        {href: href('workflows', {...selection, afterCreated: last.created, afterName: last.name, afterKey: last.key})},
-        'Next page')),
-    last && ['BLOCKED', 'FAILED'].includes(state) && note(
-      state === 'FAILED' ? 'Retry all that were not compensated: ' : 'Retry all: ',
-      action('retry', `--state=${words(state)}`, hours ? `--since=${hours}h` : null,
-        search ? `--key-contains=${search}` : null, workflow || null)),
+      hasMore && a({href: href('workflows',
+        {...selection, asOf: readAt, afterCreated: last.created, afterName: last.name, afterKey: last.key})},
+      'Next page')),
+    last && retryAll && note(
+      `Retry the runs of ${hasMore || isLaterPage ? 'all pages of ' : ''}this list, and repeat their failed steps. `,
+      'Those that were compensated or need a decision are skipped: ', command(retryAll), ' ', caveat),
   ];
 }
 
+/** A command that records a result cannot be copied until that is entered. Without an option, it must be typed too. */
+function Remedy({label, head, valueOption, tail}) {
+  const [value, setValue] = useState('');
+  const hasOption = valueOption.startsWith('--');
+  const given = value && ` ${shell(hasOption ? `${valueOption}=${value}` : value)}`;
+  return div({class: 'note remedy'}, div(`${label}.`), div({class: 'tools'},
+    valueOption && input({
+      name: 'result', placeholder: hasOption ? 'The result' : 'VALUE', 'aria-label': 'The result', autocomplete: 'off',
+      value, onInput: event => setValue(event.target.value),
+    }),
+    valueOption && !value ? muted('Enter it to get the command.') : command(head + given + tail)));
+}
+
+const withoutOwnFrames = trace =>
+  trace.replace(/(?:^\t+at (?:\S*\/)?dev\.reknit\..*\n){2,}/gm, '\t… frames of Reknit\n');
+
 /** A record has one time, so its bar spans the interval since the previous record, including any wait. */
-function timeline({run, records, omitted, actions, unread, unreadCount, published, awaited}, action, store) {
+function timeline({run, records, omitted, remedies, caveat, unread, unreadCount, published, awaited}, store) {
   const rows = records.map((each, index) =>
     ({...each, ...each.entry, from: (records[index - 1] ?? each).entry.time}));
   const share = millis => `${100 * Math.max(0, millis) / Math.max(1, rows.at(-1).time - rows[0].time)}%`;
   const isUndo = each => each.position < 0 && each.kind !== 'PATCH';
   const step = each => each.kind === 'BLOCK' ? '' : isUndo(each) ? `${each.name} (undo)` : each.name;
-  const traces = rows
-    .filter((each, index) => each.trace && rows.findIndex(other => other.trace === each.trace) === index)
-    .slice(-MAX_TRACES);
+  const traces = rows.filter(each => each.trace);
   return [
-    note(stateBadge(run), ` ${run.detail} · version ${run.version}`),
+    note(stateBadge(run), ` ${run.detail} · version ${run.version}`, run.due && [' · due ', when(run.due)]),
+    caveat && remedies.length > 0 && alert(caveat),
+    remedies.map(each => h(Remedy, {...each, key: each.head + each.tail})),
     awaited.map(({name, key, ...child}) => note('Awaited child: ',
       a({href: href('workflows', {store, name, key})}, `${name} ${key}`), ' ', stateBadge(child), ` ${child.detail}`)),
     published && note(`Published: ${published}`),
-    omitted > 0 && note(`${number(omitted)} earlier records are not shown. `, action('show')),
+    omitted > 0 && note(`${number(omitted)} earlier records are not shown. The action show of reknit runs has all.`),
     table(rows, {
       'Time': each => when(each.time),
       'Step': step,
@@ -141,8 +164,8 @@ function timeline({run, records, omitted, actions, unread, unreadCount, publishe
       alert(`${number(unreadCount)} ${unreadCount === 1 ? 'message is' : 'messages are'} unread.`),
       table(unread, {'Sent': each => when(each.sent), 'Unread message': each => each.name}, ''),
     ],
-    actions.map(verb => note(action(verb))),
     div({class: 'traces'}, traces.map(each => details({open: each === traces.at(-1)},
-      summary(`Stack trace of ${step(each) || 'the run'}, ${dateTime(each.time)}`), pre({class: 'trace'}, each.trace)))),
+      summary(`Stack trace of ${step(each) || 'the run'}, ${dateTime(each.time)}`),
+      pre({class: 'trace'}, withoutOwnFrames(each.trace))))),
   ];
 }

@@ -125,6 +125,7 @@ class AlertRulesTest {
         set.gauge(Catalogue.CLUSTER_MEMBERS, () -> broken, "unreachable");
         set.gauge(Catalogue.SHIP_LAG, () -> TimeUnit.SECONDS.toNanos(1 + broken * 100L));
         set.gauge(Catalogue.QUORUM_MEMBER_UP, () -> 1 - broken);
+        WorkflowGauges.addTo(set, broken, 1 + broken * 100L);
         // Idle pools and leaderships look like failed ones.
         set.gauge(Catalogue.INSTANCES, () -> 0, "inUse");
         set.gauge(Catalogue.LEADER, () -> 0);

@@ -105,7 +105,11 @@ class DashboardTest {
         metrics.show(pool);
         StoreMeters store = new StoreMeters(metrics, "default", () -> 0, () -> 1, () -> 2);
         store.written(1_000);
+        MeterSet runs = new MeterSet(metrics, "default");
+        WorkflowGauges.addTo(runs, 0, 0);
+        metrics.show(runs);
         return List.of(
+                runs,
                 pool,
                 store,
                 new BackupMeters(metrics, "default", () -> 1),

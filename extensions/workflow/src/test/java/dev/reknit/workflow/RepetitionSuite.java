@@ -184,8 +184,8 @@ public abstract class RepetitionSuite extends VirtualTimeFixture {
         assertThat(run.state()).isEqualTo(RunState.BLOCKED);
         assertThat(events.valuesOf(WorkflowCode.WORKFLOW_BLOCKED).get("fix"))
                 .asString()
-                .contains("PLACE retry script k", "PLACE complete script k")
-                .endsWith(" VALUE");
+                .containsSubsequence("reknit runs " + ProcessHandle.current().pid(), "complete VALUE script k")
+                .endsWith("retry script k");
         assertThat(Workflows.runs().inState(RunState.BLOCKED).retry()).isZero();
         run.complete(stepOfBeginRecord(), "paid");
         assertThat(run.await(HOUR)).isEqualTo("paid");

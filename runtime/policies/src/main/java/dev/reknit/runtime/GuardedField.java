@@ -11,6 +11,7 @@ import dev.reknit.runtime.config.UnreachedDurations;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
@@ -49,6 +50,9 @@ public final class GuardedField {
 
     /** The settings for the keys of the field. */
     private final Overrides fieldKeys;
+
+    /** The result of {@link #settings}; null before that call, and if the pool is disabled. */
+    private volatile @Nullable Redundant effective;
 
     private final LaterWork laterWork = new LaterWork();
 
@@ -96,7 +100,19 @@ public final class GuardedField {
         // The annotation is on the field itself, so the keys of the field's class do not apply.
         Redundant configured =
                 fieldKeys.apply(written, /* onMethod= */ true, () -> Declared.explicit(field, Redundant.class));
+        effective = configured;
         return configured != null ? configured : SyntheticAnnotation.of(written, DISABLED);
+    }
+
+    /** Returns the values of {@link #settings} with their origins. */
+    public PolicyView view() {
+        Redundant inForce = effective;
+        return inForce != null
+                ? fieldKeys.view(inForce, Declared.explicit(field, Redundant.class))
+                : fieldKeys.disabled().stream()
+                        .filter(each -> each.name().equals("Redundant"))
+                        .findAny()
+                        .orElseThrow();
     }
 
     /** Reports that the configuration is invalid. */

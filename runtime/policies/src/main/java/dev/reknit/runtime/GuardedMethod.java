@@ -174,10 +174,32 @@ public final class GuardedMethod implements Guarded {
 
     static String describe(Method method) {
         StringJoiner text = new StringJoiner(",", method.getName() + "(", ")");
+        boolean isQualified = hasNamesake(method);
         for (Class<?> each : method.getParameterTypes()) {
-            text.add(each.getSimpleName());
+            text.add(isQualified ? each.getTypeName() : each.getSimpleName());
         }
         return text.toString();
+    }
+
+    /** Returns whether an overload differs only in the packages of its parameters. The two must not share state. */
+    private static boolean hasNamesake(Method method) {
+        Class<?>[] own = method.getParameterTypes();
+        if (own.length == 0) {
+            return false;
+        }
+        for (Method each : method.getDeclaringClass().getDeclaredMethods()) {
+            if (each.getParameterCount() == own.length && each.getName().equals(method.getName())) {
+                Class<?>[] other = each.getParameterTypes();
+                boolean isNamesake = !Arrays.equals(own, other);
+                for (int i = 0; isNamesake && i < own.length; i++) {
+                    isNamesake = own[i].getSimpleName().equals(other[i].getSimpleName());
+                }
+                if (isNamesake) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     // ---- description

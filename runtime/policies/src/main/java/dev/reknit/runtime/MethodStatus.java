@@ -67,7 +67,14 @@ public final class MethodStatus {
 
     /** Returns a snapshot of the policies' values and of the meters. */
     public GuardedView view() {
-        return new GuardedView(bean.getName(), site.member(), plan.views(), meters.values());
+        Plan current = plan;
+        return new GuardedView(
+                bean.getName(),
+                site.member(),
+                current.views(),
+                meters.values(),
+                current.disabled(),
+                site.owner().getName());
     }
 
     /** Records the plan that takes effect. */

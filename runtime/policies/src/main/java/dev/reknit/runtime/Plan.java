@@ -31,6 +31,7 @@ final class Plan {
     private final Classification classification;
     private final Map<String, Annotation> annotations;
     private final @Nullable Overrides configured;
+    private final @Nullable Guarded method;
     private final List<Admission> admissions = new ArrayList<>();
 
     private final boolean mayRepeat;
@@ -42,7 +43,7 @@ final class Plan {
 
     /** Creates a plan whose policies have no annotations. */
     Plan(List<Policy> policies, Classification classification) {
-        this(policies, classification, Map.of(), null);
+        this(policies, classification, Map.of(), null, null);
     }
 
     /**
@@ -50,12 +51,15 @@ final class Plan {
      *
      * @param annotations the effective annotations of the policies, by simple name
      * @param configured the origins of their values; null if all are as written
+     * @param method the method that has the annotations; null if there are none
      */
     Plan(
             List<Policy> policies,
             Classification classification,
             Map<String, Annotation> annotations,
-            @Nullable Overrides configured) {
+            @Nullable Overrides configured,
+            @Nullable Guarded method) {
+        this.method = method;
         this.policies = List.copyOf(policies);
         this.annotations = annotations;
         this.configured = configured;
@@ -189,13 +193,21 @@ final class Plan {
         List<PolicyView> views = new ArrayList<>();
         for (String each : names()) {
             Annotation annotation = annotations.get(each);
-            if (annotation == null) {
+            if (annotation == null || method == null) {
                 views.add(new PolicyView(each, List.of()));
             } else {
-                views.add(configured == null ? Overrides.viewAsWritten(annotation) : configured.view(annotation));
+                Overrides settings = configured != null
+                        ? configured
+                        : Overrides.none(method.method(), method.site().owner());
+                views.add(settings.view(annotation, PlanBuilder.explicit(method, annotation.annotationType())));
             }
         }
         return List.copyOf(views);
+    }
+
+    /** Returns the policies that a setting has disabled. */
+    List<PolicyView> disabled() {
+        return configured == null ? List.of() : configured.disabled();
     }
 
     /** Returns the effective annotation of a policy, given by its simple name; null if the plan lacks the policy. */

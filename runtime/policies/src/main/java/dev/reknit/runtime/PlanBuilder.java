@@ -150,7 +150,7 @@ final class PlanBuilder {
         if (isRecordedHere) {
             addWorkflow(policies);
         }
-        return new Plan(policies, classification, effective, settings);
+        return new Plan(policies, classification, effective, settings, method);
     }
 
     // ---- the policies of annotations
@@ -258,6 +258,12 @@ final class PlanBuilder {
         return settings == null
                 ? written
                 : settings.apply(written, method.isOfMethod(written.annotationType()), new Explicit(method, written));
+    }
+
+    /** Returns the names of the attributes that the code sets in an annotation of a method. */
+    static Set<String> explicit(Guarded method, Class<? extends Annotation> type) {
+        Annotation written = method.annotation(type);
+        return written == null ? Set.of() : new Explicit(method, written).get();
     }
 
     /** Supplies the names of the attributes that are written in an annotation. */

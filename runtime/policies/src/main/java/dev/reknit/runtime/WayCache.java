@@ -190,6 +190,7 @@ final class WayCache {
         }
         // All plans are valid, so create their ways, which activates them.
         receivers.forEach(renewed::of);
+        environment.configuration().accepted(guarded.site());
         return renewed;
     }
 

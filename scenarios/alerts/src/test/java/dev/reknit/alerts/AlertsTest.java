@@ -7,17 +7,21 @@ import static org.awaitility.Awaitility.await;
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Journaled;
+import dev.reknit.Key;
 import dev.reknit.LeaderOnly;
 import dev.reknit.Locked;
 import dev.reknit.Redundant;
 import dev.reknit.Replicated;
 import dev.reknit.Retry;
+import dev.reknit.Workflow;
 import dev.reknit.cluster.Cluster;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Backups;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.quorum.Quorum;
 import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.Engines;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each alert is silent while an application is healthy, and fires in its fault. No meter is set by the test. */
@@ -107,6 +112,16 @@ class AlertsTest {
         /** Overflows the stack for a negative amount. */
         private static int countDown(int amount) {
             return amount == 0 ? 0 : countDown(amount - 1) + 1;
+        }
+    }
+
+    static class Billing {
+        @Workflow(failOn = IllegalStateException.class)
+        static void bill(@Key String key) {
+            if (key.equals("later")) {
+                Workflows.sleep(Duration.ofHours(1));
+            }
+            throw key.equals("bug") ? new NullPointerException() : new IllegalStateException("declined");
         }
     }
 
@@ -187,6 +202,27 @@ class AlertsTest {
         lose("store");
         await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(failing(orders::add)::run);
         application.expect(failing(orders::add), "ReknitStoreEnded");
+    }
+
+    /** The gauges are refreshed only every ten seconds. */
+    @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void runIsBlocked_andThenAnotherIsOverdue() throws Exception {
+        Workflows.serve(Billing.class);
+        Workflows.start(() -> Billing.bill("declined"));
+        Workflows.start(() -> Billing.bill("later"));
+        application.awaitMeter("ft_workflow_runs.*failed.* 1.0");
+        application.awaitMeter("ft_workflow_runs.*waiting.* 1.0");
+        application.expect(IDLE);
+
+        Workflows.start(() -> Billing.bill("bug"));
+        application.awaitMeter("ft_workflow_runs.*blocked.* 1.0");
+        Engines.stores().get("default").setPaused(true);
+        application.expect(IDLE, "ReknitRunsBlocked");
+
+        application.skip(Duration.ofHours(2));
+        application.awaitMeter("ft_workflow_overdue_seconds.* \\d{4}\\..*");
+        application.expect(IDLE, "ReknitRunsBlocked", "ReknitRunsOverdue");
     }
 
     @Test

@@ -39,7 +39,12 @@ record PostgresRunIndex(
 
     @Override
     public List<Row> search(Query query, int limit) {
-        StringBuilder condition = new StringBuilder("? in ('', name) and strpos(key, ?) > 0");
+        StringBuilder condition = new StringBuilder("? in ('', name) and ")
+                // The collation of the column knows no letters beyond ASCII.
+                .append(
+                        query.ignoresCase()
+                                ? "strpos(lower(key collate \"default\"), lower(?)) > 0"
+                                : "strpos(key, ?) > 0");
         List<Object> parameters = new ArrayList<>(List.of(query.name(), query.keyPart()));
         if (query.state() == RunState.RUNNING || query.state() == RunState.WAITING) {
             condition.append(" and state in ('RUNNING', 'WAITING') and " + PostgresRunStore.SHOWN_STATE + " = ?");
@@ -52,10 +57,10 @@ record PostgresRunIndex(
             condition.append(" and reason = ?");
             parameters.add(StoredRun.RETRYING);
         }
-        if (query.since() > 0) {
-            condition.append(
-                    " and (select written from reknit_step where run = r.id order by number desc limit 1) >= ?");
-            parameters.add(query.since());
+        if (query.since() > 0 || query.until() < Long.MAX_VALUE) {
+            condition.append(" and (select written from reknit_step where run = r.id order by number desc limit 1)"
+                    + " between ? and ?");
+            Collections.addAll(parameters, query.since(), query.until());
         }
         Run after = query.after();
         if (after != null && query.newestFirst()) {

@@ -81,7 +81,8 @@ public abstract class ArchiveReader {
                 : cellOf(query.after().name(), query.after().key());
         String part = escape(query.keyPart());
         return batches(query.name().isEmpty() ? RUN : start + '\0', after.compareTo(start) > 0 ? after : start)
-                .map(keys -> keys.stream().filter(each -> each.contains(part)).toList());
+                .map(keys ->
+                        keys.stream().filter(each -> query.contains(each, part)).toList());
     }
 
     private List<String> candidatesInPages(Query query, int limit) {

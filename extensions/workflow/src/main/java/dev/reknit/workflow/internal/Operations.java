@@ -13,6 +13,7 @@ import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.operator.MessageRepairs;
 import dev.reknit.workflow.internal.operator.RecordedValues;
+import dev.reknit.workflow.internal.operator.Remedies;
 import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.operator.StepCompletion;
 import dev.reknit.workflow.internal.store.RunReason;
@@ -85,7 +86,13 @@ public final class Operations implements WorkflowsMXBean {
     /** Describes a run, with the exceptions in the given records. */
     public static Report describe(RunStore.Row row, List<StoredRecord> records) {
         return new Report(
-                RunViews.summary(row), records.stream().map(RunViews::detail).toList());
+                RunViews.summary(row),
+                records.stream().map(RunViews::detail).toList(),
+                remedies(row.run(), records).in(row.run().shownState()));
+    }
+
+    private static Remedies remedies(StoredRun run, List<StoredRecord> records) {
+        return new Remedies(run.name(), run.key(), RunReason.of(run), records);
     }
 
     /**
@@ -180,8 +187,9 @@ public final class Operations implements WorkflowsMXBean {
     }
 
     private boolean tryToApply(Action action, StoredRun run) {
-        // Each such call needs a decision of its own.
-        if (action == Action.RETRY && RunReason.of(run).isInDoubt()) {
+        if (action == Action.RETRY
+                && run.state() == RunState.BLOCKED
+                && remedies(run, store.index().records(run)).prefersCompletion()) {
             Environment.current()
                     .publish(WorkflowCode.WORKFLOW_RETRY_SKIPPED.with(run.name(), run.key(), run.reason()));
             return false;
@@ -242,29 +250,6 @@ public final class Operations implements WorkflowsMXBean {
                 ? ""
                 : "After the failed step, its body has called " + String.join(", ", later)
                         + ", which a retry does not reverse";
-    }
-
-    /** Returns whether only {@link #forceRetry} resumes a run. */
-    public static boolean needsForce(Report report) {
-        return report.summary().run().state() == RunState.BLOCKED
-                && !RetryRules.stepsAfterBlockingStep(report.records().stream()
-                                .map(Detail::entry)
-                                .map(Operations::withoutPayload)
-                                .toList())
-                        .isEmpty();
-    }
-
-    /** Converts the view of a record back, with the parts that {@link RetryRules#stepsAfterBlockingStep} needs. */
-    private static StoredRecord withoutPayload(Entry entry) {
-        return new StoredRecord(
-                /* index= */ 0,
-                entry.position(),
-                Kind.valueOf(entry.kind()),
-                entry.name(),
-                entry.time(),
-                /* attempt= */ 0,
-                /* error= */ "",
-                /* payload= */ new byte[0]);
     }
 
     @Override

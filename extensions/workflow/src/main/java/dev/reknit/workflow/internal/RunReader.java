@@ -5,6 +5,8 @@ import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import javax.management.ConstructorParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +89,8 @@ public interface RunReader {
      * @param retrying whether to select only waiting runs whose latest attempt has failed
      * @param newestFirst whether to sort by descending start, name and key, instead of by name and key
      * @param after the last run of the previous page
+     * @param until the latest time of the latest record
+     * @param ignoresCase whether the key may contain {@code keyPart} in another case
      */
     record Query(
             String name,
@@ -95,10 +99,32 @@ public interface RunReader {
             long since,
             boolean retrying,
             boolean newestFirst,
-            @Nullable Run after) {
+            @Nullable Run after,
+            long until,
+            boolean ignoresCase) {
+        /** Creates a query without an upper limit of time, which distinguishes upper and lower case. */
+        @ConstructorParameters({"name", "state", "keyPart", "since", "retrying", "newestFirst", "after"})
+        public Query(
+                String name,
+                @Nullable RunState state,
+                String keyPart,
+                long since,
+                boolean retrying,
+                boolean newestFirst,
+                @Nullable Run after) {
+            this(name, state, keyPart, since, retrying, newestFirst, after, Long.MAX_VALUE, false);
+        }
+
         /** Returns the query for the page after a run. */
         public Query following(Run last) {
-            return new Query(name, state, keyPart, since, retrying, newestFirst, last);
+            return new Query(name, state, keyPart, since, retrying, newestFirst, last, until, ignoresCase);
+        }
+
+        /** Returns whether a key contains a string, in the case that this query requires. */
+        public boolean contains(String key, String part) {
+            return ignoresCase
+                    ? key.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT))
+                    : key.contains(part);
         }
 
         /** Returns the order of the results. */
@@ -119,8 +145,9 @@ public interface RunReader {
         boolean matches(Run run, long changed) {
             return (name.isEmpty() || name.equals(run.name()))
                     && (state == null || state == run.state())
-                    && run.key().contains(keyPart)
+                    && contains(run.key(), keyPart)
                     && changed >= since
+                    && changed <= until
                     && (!retrying || new RunReason(run.reason()).awaitsAttempt())
                     && (after == null || order().compare(run, after) > 0);
         }
@@ -172,6 +199,23 @@ public interface RunReader {
      */
     record Detail(Entry entry, String message, String trace) {}
 
-    /** A run and the details of its records, oldest first. */
-    record Report(Summary summary, List<Detail> records) {}
+    /**
+     * A command of {@code reknit runs} that applies to a run.
+     *
+     * @param label its precondition and its consequence
+     * @param action the action with its options
+     * @param valueOption the option for the result that the operator must add; {@code VALUE} if no option has its
+     *     type, and empty if the command takes none
+     * @param arguments the name and key of the run, and any step or message
+     */
+    record Remedy(String label, String action, String valueOption, List<String> arguments) {}
+
+    /** A run, the details of its records, oldest first, and the commands that apply to it, the harmless one first. */
+    record Report(Summary summary, List<Detail> records, List<Remedy> remedies) {
+        /** Creates a report as a process of 0.1.0-M11 sends it. */
+        @ConstructorParameters({"summary", "records"})
+        public Report(Summary summary, List<Detail> records) {
+            this(summary, records, List.of());
+        }
+    }
 }

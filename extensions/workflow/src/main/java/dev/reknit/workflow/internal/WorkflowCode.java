@@ -9,11 +9,7 @@ import dev.reknit.runtime.event.Severity;
  * @hidden Internal; not part of the API.
  */
 public enum WorkflowCode implements Condition {
-    WORKFLOW_BLOCKED(
-            Severity.ERROR,
-            "run blocked",
-            "workflow key reason",
-            "fix the cause, then retry, cancel or abandon it with reknit runs"),
+    WORKFLOW_BLOCKED(Severity.ERROR, "run blocked", "workflow key reason", "see the action show of reknit runs"),
     WORKFLOW_FAILED(Severity.WARN, "background run failed", "workflow key reason", "inspect it with reknit runs"),
     WORKFLOW_FAILED_AS_DECLARED(
             Severity.INFO, "background run ended with an exception of failOn", "workflow key reason", ""),

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -51,6 +52,9 @@ public final class Configuration {
 
     /** The keys of each problem that has been reported, by its text. */
     private final Map<String, Set<String>> reportedProblems = new ConcurrentHashMap<>();
+
+    /** Why the settings of each method or field are not in effect, by its qualified name. */
+    private final Map<String, String> rejections = new ConcurrentHashMap<>();
 
     /**
      * Events that the sources queue while they read, since they hold locks then. {@link #publishSourceEvents} publishes
@@ -569,9 +573,36 @@ public final class Configuration {
         Throwable reason = failure instanceof SettingException
                 ? failure
                 : new IllegalArgumentException(failure.getMessage() + "; set: " + overrides.usedSettings(), failure);
+        rejections.put(qualified(site), String.valueOf(reason.getMessage()));
         if (recordIfNew(site, overrides, String.valueOf(reason.getMessage()))) {
             events.accept(new Event.PlanRejected(site, reason));
         }
+    }
+
+    /**
+     * Notes that the current settings of a method are valid.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void accepted(Site site) {
+        if (!rejections.isEmpty()) {
+            rejections.remove(qualified(site));
+        }
+    }
+
+    /**
+     * Returns why settings are not in effect, by the method, field or file that has them.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Map<String, String> rejections() {
+        Map<String, String> all = new TreeMap<>(rejections);
+        all.putAll(sources.unreadable());
+        return all;
+    }
+
+    private static String qualified(Site site) {
+        return site.owner().getName() + "." + site.member();
     }
 
     /** Records a problem of a method, and returns whether it has not been reported yet. */

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The usual order of calls is {@link #select}, which chooses the named configuration; then {@link #apply} and
  * {@link #options} for each annotation; then {@link #order}. These record the settings that they use, which
- * {@link #view(Annotation)} and {@link #usedSettings} report afterwards.
+ * {@link #view} and {@link #usedSettings} report afterwards.
  *
  * @hidden Internal; not part of the API.
  */
@@ -180,6 +180,7 @@ public final class Overrides {
         String configuration = configurationFor(instance);
         Setting enabled = findAndRecord(target.switches(policy, configuration));
         if (enabled != null && !Values.flag(enabled)) {
+            origins.put(policy + '/' + Key.ENABLED, enabled);
             return null;
         }
         // First apply the overrides. Afterwards, "overriding" knows which attributes are set and take no default.
@@ -458,14 +459,14 @@ public final class Overrides {
         return changesLists;
     }
 
-    /** Returns the values of an effective annotation, each with its origin. */
-    public PolicyView view(Annotation inForce) {
-        return AttributeViews.of(inForce, origins);
+    /** Returns the values of an effective annotation with their origins, given the attributes that the code sets. */
+    public PolicyView view(Annotation inForce, Set<String> written) {
+        return AttributeViews.of(inForce, origins, written);
     }
 
-    /** Returns the values of an annotation that no setting affects. */
-    public static PolicyView viewAsWritten(Annotation written) {
-        return AttributeViews.of(written, Map.of());
+    /** Returns the policies that a setting has disabled. */
+    public List<PolicyView> disabled() {
+        return AttributeViews.disabled(origins);
     }
 
     // ---- converting values

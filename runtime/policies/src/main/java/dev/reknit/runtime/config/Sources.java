@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All sources of a configuration, read on first use. Thread-safe. */
@@ -69,6 +70,16 @@ final class Sources {
         }
         List<UnreadFile> others = classPath.unread(loader);
         return others.isEmpty() ? null : others.get(0);
+    }
+
+    /** Returns the reason for each file whose last reading has failed, by its name. */
+    synchronized Map<String, String> unreadable() {
+        Map<String, String> reasons = new HashMap<>();
+        Stream.concat(
+                        Stream.ofNullable(file.failed()),
+                        loaders().stream().flatMap(each -> classPath.unread(each).stream()))
+                .forEach(each -> reasons.put(each.name(), each.reason()));
+        return reasons;
     }
 
     /** As {@link StorageKeys#mistake}. */

@@ -37,6 +37,9 @@ final class WorkingFile {
     private boolean wasParsed;
     private @Nullable UnreadFile unread;
 
+    /** Why the last reading has failed, whether or not earlier values stay in effect; null if it has not. */
+    private @Nullable UnreadFile failed;
+
     /** The attributes of the file; {@link #ABSENT} if there is none. */
     private record Stamp(
             @Nullable FileTime modified,
@@ -97,8 +100,14 @@ final class WorkingFile {
         }
     }
 
+    @Nullable
+    UnreadFile failed() {
+        return failed != null ? failed : unread;
+    }
+
     void read() {
         Stamp before = Stamp.of(path);
+        failed = null;
         try {
             PropertiesFile file = PropertiesFile.read(path.toString(), content());
             settings = Source.of(hasEffectiveDeclarations(file) ? file.withoutDeclarations() : file.settings());
@@ -115,7 +124,8 @@ final class WorkingFile {
             // Check that the file exists: if the user has no access to the working directory, reading fails this way
             // even if there is no file.
             boolean exists = !(failure instanceof SecurityException) && Files.exists(path, LinkOption.NOFOLLOW_LINKS);
-            unread = exists && !wasParsed ? UnreadFile.of(path.toString(), failure) : null;
+            failed = exists ? UnreadFile.of(path.toString(), failure) : null;
+            unread = wasParsed ? null : failed;
             events.add(new ConfigurationEvent.Unreadable(path.toString(), String.valueOf(failure.getMessage())));
         }
         // Keep the attributes from before the read, so that a write during the read makes a later poll read the file

@@ -48,16 +48,20 @@ final class LatestEvents implements OccurrenceListener {
                 line.setCharAt(i, ' ');
             }
         }
+        String method = event instanceof Event.AtSite at
+                ? at.site().owner().getName() + "." + at.site().member().replace('\t', ' ')
+                : "";
         synchronized (this) {
             latest++;
-            lines.addLast(line.toString());
+            lines.addLast(method + '\t' + line);
             if (lines.size() > MAX_EVENTS) {
                 lines.removeFirst();
             }
         }
     }
 
-    /** Returns the number of the latest line, followed by the lines after the given number. */
+    /** Returns the number of the latest line, followed by the lines after the given number. Each of those
+     * begins with its method, or else nothing, and a tab. */
     synchronized List<String> after(long number) {
         List<String> found = new ArrayList<>();
         found.add(Long.toString(latest));

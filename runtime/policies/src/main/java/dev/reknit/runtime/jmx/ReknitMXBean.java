@@ -39,6 +39,16 @@ public interface ReknitMXBean {
     @Description("The Lifetimes of the last 1 to 1,440 minutes")
     Map<String, long[]> lifetimesOfLast(long minutes);
 
+    @Description("Returns why settings are not in effect, by the method, field or file that has them")
+    default Map<String, String> rejectedSettings() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Description("Returns whether the JVM has begun to shut down")
+    default boolean stopping() {
+        throw new UnsupportedOperationException();
+    }
+
     @Description("Number of meters")
     int getMeters();
 
@@ -57,4 +67,9 @@ public interface ReknitMXBean {
      */
     @Description("The latest events, one per line; recording starts with the first call of this operation")
     String[] eventsAfter(long number);
+
+    @Description("Like eventsAfter, but each line begins with the qualified name of its method, if any, and a tab")
+    default String[] eventsWithMethodsAfter(long number) {
+        throw new UnsupportedOperationException();
+    }
 }

@@ -93,6 +93,21 @@ record ReknitView(Environment environment) implements ReknitMXBean {
     }
 
     @Override
+    public Map<String, String> rejectedSettings() {
+        return environment.configuration().rejections();
+    }
+
+    @Override
+    public boolean stopping() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // This thread is no hook.
+            return false;
+        } catch (IllegalStateException shutdownInProgress) {
+            return true;
+        }
+    }
+
+    @Override
     public int getMeters() {
         return environment.metrics().meters().size();
     }
@@ -109,6 +124,13 @@ record ReknitView(Environment environment) implements ReknitMXBean {
 
     @Override
     public String[] eventsAfter(long number) {
+        return Stream.of(eventsWithMethodsAfter(number))
+                .map(each -> each.substring(each.indexOf('\t') + 1))
+                .toArray(String[]::new);
+    }
+
+    @Override
+    public String[] eventsWithMethodsAfter(long number) {
         return LatestEvents.of(environment).after(number).toArray(String[]::new);
     }
 }

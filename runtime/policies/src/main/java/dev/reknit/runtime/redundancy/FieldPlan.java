@@ -289,6 +289,11 @@ final class FieldPlan {
                 || isOfReplicas();
     }
 
+    @Nullable
+    GuardedField field() {
+        return field;
+    }
+
     boolean isOfReplicas() {
         return field == null;
     }

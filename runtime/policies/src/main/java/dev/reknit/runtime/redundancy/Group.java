@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.redundancy.Rotation.Slot;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.view.PoolView;
@@ -347,7 +348,10 @@ final class Group implements InvocationHandler {
                 members.add(view(plan, each, now));
             }
         }
-        return new PoolView(plan.site().toString(), plan.strategy().name(), members);
+        GuardedField field = plan.field();
+        return field == null
+                ? new PoolView(plan.site().toString(), plan.strategy().name(), members)
+                : new PoolView(plan.site().toString(), plan.strategy().name(), members, field.view());
     }
 
     /** Returns the state of a member. The verdicts of the operator and of probes take precedence over an ejection. */

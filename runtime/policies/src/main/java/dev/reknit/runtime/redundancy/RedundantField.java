@@ -162,6 +162,7 @@ public final class RedundantField {
         try {
             result = FieldPlan.of(lookup, site, field(), configured, written);
             result.activate(version);
+            environment.configuration().accepted(site);
         } catch (IllegalArgumentException invalid) {
             if (result == null) {
                 result = FieldPlan.of(

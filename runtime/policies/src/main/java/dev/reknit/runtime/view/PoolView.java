@@ -8,8 +8,14 @@ import java.util.List;
  * @param field the class and the field
  * @param strategy the strategy, such as {@code ROUND_ROBIN}
  * @param members the instances in order; empty if their source cannot currently be read
+ * @param settings the attributes of {@code @Redundant}, with their origins
  */
-public record PoolView(String field, String strategy, List<Member> members) {
+public record PoolView(String field, String strategy, List<Member> members, PolicyView settings) {
+    /** Creates a view without settings. */
+    public PoolView(String field, String strategy, List<Member> members) {
+        this(field, strategy, members, new PolicyView("Redundant", List.of()));
+    }
+
     /** The health of an instance. */
     public enum State {
         /** The instance receives calls. */

@@ -14,6 +14,9 @@ import dev.reknit.runtime.scenario.Play;
 import dev.reknit.runtime.scenario.Script;
 import dev.reknit.testkit.VirtualTime;
 import java.io.IOException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -40,9 +43,45 @@ class ProgramViewTest {
                         new PolicyView.Value("backoff", "FIXED", "default"))
                 .anySatisfy(each -> {
                     assertThat(each.attribute()).isEqualTo("delay");
-                    assertThat(each.value()).isEqualTo("5");
+                    assertThat(each.value()).isEqualTo("5ms");
                     assertThat(each.from()).isNotEqualTo("code").isNotEqualTo("default");
                 });
+    }
+
+    @Retry(maxRetries = 2, delay = 2, delayUnit = ChronoUnit.SECONDS, jitter = 0)
+    @Bulkhead
+    interface Written {}
+
+    @Test
+    void origin_isThatOfTheEffectiveValue() throws Exception {
+        Guarded guarded = Play.guarded(Written.class);
+        environment
+                .configuration()
+                .set(Map.of(
+                        "reknit/defaults/Retry/maxRetries", "9", "Retry/delay", "250ms", "Bulkhead/enabled", "false"));
+        environment.call(() -> call(guarded));
+        GuardedView method = environment.view().methods().get(0);
+        String set = method.disabled().get(0).values().get(0).from();
+        assertThat(method.disabled())
+                .containsExactly(new PolicyView("Bulkhead", List.of(new PolicyView.Value("enabled", "false", set))));
+        assertThat(method.policies().get(0).values())
+                .contains(new PolicyView.Value("maxRetries", "2", "code"), new PolicyView.Value("delay", "250ms", set))
+                .noneMatch(each -> each.attribute().equals("delayUnit"))
+                .anyMatch(each ->
+                        each.attribute().equals("maxDelay") && each.from().equals("default"));
+    }
+
+    @Test
+    void rejectedSettings_areListedUntilAnotherKeyMakesThemValid() throws Exception {
+        Guarded guarded = Play.guarded(Retried.class);
+        environment.call(() -> call(guarded));
+        environment.configuration().set(Map.of("Retry/delay", "2s", "Retry/maxDuration", "1s"));
+        assertThat(environment.configuration().rejections().values())
+                .singleElement()
+                .asString()
+                .contains("maxDuration");
+        environment.configuration().set("Retry/maxDuration", "5s");
+        assertThat(environment.configuration().rejections()).isEmpty();
     }
 
     private static Object call(Guarded guarded) throws Exception {

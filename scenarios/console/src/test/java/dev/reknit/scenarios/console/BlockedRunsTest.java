@@ -47,6 +47,8 @@ class BlockedRunsTest {
             "large:R-1",
             "wrong:R-1");
 
+    private static final Pattern FIRST_COMMAND = Pattern.compile("reknit runs (\\d+) --store=default ([^;]*)");
+
     @AutoClose
     private static PostgresServer server;
 
@@ -115,11 +117,17 @@ class BlockedRunsTest {
             }
             return isBlocked;
         });
+        if (key.equals("large")) { // A retry would execute the step a second time.
+            assertThat(runs(0, "retry --state blocked --key-contains large")).contains("0 runs. Skipped 1");
+        }
         application.ask("fix " + key);
-        Matcher printed =
-                Pattern.compile("reknit runs PLACE (" + action + " [^;]*)").matcher(advice);
+        Matcher printed = FIRST_COMMAND.matcher(advice);
         assertThat(printed.find()).as(advice).isTrue();
-        runs(0, printed.group(1).replace("VALUE", "--string R-1"));
+        assertThat(printed.group(1))
+                .isEqualTo(Long.toString(application.process().pid()));
+        assertThat(printed.group(2)).startsWith(action + " ");
+        String command = printed.group(2).replace("VALUE", "--string R-1");
+        runs(0, shared == null ? "--store=default " + command : command);
         runs(0, "resume");
     }
 
@@ -172,7 +180,12 @@ class BlockedRunsTest {
         for (int round = 0; round < (Boolean.getBoolean("reknit.slow") ? 4 : 1); round++) {
             String key = "message-and-charge" + round;
             application.ask("break " + key);
-            String discard = application.ask("advice " + key).replaceAll(".*PLACE ", "");
+            String discard = FIRST_COMMAND
+                    .matcher(application.ask("advice " + key))
+                    .results()
+                    .findFirst()
+                    .orElseThrow()
+                    .group(2);
             besideKill(discard, "has no unread message", random);
             besideKill("send order " + key + " amount --long 5 --id once", "Recorded", random);
             until("show order " + key, "blocked: the step charge");

@@ -129,6 +129,18 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
+    /** Presses the button beside a command, counted from 0, and returns the contents of the clipboard. */
+    String copy(int command) {
+        driver.setPermission("clipboard-read", "granted");
+        eventually(() -> {
+            List<WebElement> buttons = driver.findElements(By.cssSelector(".command button"));
+            assertThat(buttons).hasSizeGreaterThan(command);
+            buttons.get(command).sendKeys(Keys.ENTER);
+            assertThat(buttons.get(command).getText()).isEqualTo("Copied");
+        });
+        return String.valueOf(driver.executeAsyncScript("navigator.clipboard.readText().then(arguments[0])"));
+    }
+
     /** Saves a picture in {@code target/screenshots}, with {@code -Dreknit.screenshots=true}. */
     void screenshot(String name) throws IOException {
         if (Boolean.getBoolean("reknit.screenshots")) {

@@ -1,7 +1,11 @@
 package dev.reknit.scenarios.console;
 
+import dev.reknit.cli.Reknit;
 import dev.reknit.launcher.ChildJvm;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +32,18 @@ record Jvm(Process process, Path log) implements AutoCloseable {
                 Stream.concat(Stream.of("dev.reknit.cli.Reknit", "console"), Stream.of(arguments))
                         .map(Object::toString)
                         .toArray(String[]::new));
+    }
+
+    /** Lets a shell parse a command line, runs {@code reknit} with the resulting words, and returns its output. */
+    static String paste(String line) throws IOException {
+        Process shell = new ProcessBuilder("bash", "-c", "reknit() { printf '%s\\0' \"$@\"; }; " + line).start();
+        String[] words = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split("\0");
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        if (Reknit.run(out, out, words) != 0) {
+            throw new AssertionError(line + " has failed: " + text);
+        }
+        return text.toString();
     }
 
     String readLine() throws IOException {

@@ -60,7 +60,8 @@ class PagesTest {
             assertThat(shop.ask("backup")).isEqualTo("done");
             try (Jvm console = Jvm.console(
                     Files.createDirectory(folder.resolve("elsewhere")),
-                    shop.process().pid())) {
+                    shop.process().pid(),
+                    "--values")) {
                 browser.driver.get(console.readLine());
                 overview(shop);
                 methodsAndPools();
@@ -112,7 +113,9 @@ class PagesTest {
                 .shows("value 8 code", " default", "Availability com.acme.Shop.quote 0");
         browser.screenshot("method");
         browser.click("Pools")
-                .shows("warehouse-north in use", "warehouse-south ejected 5", "Shop.stock/warehouse-south 1");
+                .shows("warehouse-north in use", "warehouse-south ejected 5", "Shop.stock/warehouse-south 1")
+                .click("Attributes")
+                .shows("ejectionTime 1h code");
         browser.screenshot("pools");
         WebElement body = browser.driver.findElement(By.tagName("body"));
         String before = body.getCssValue("background-color");
@@ -200,7 +203,8 @@ class PagesTest {
                                 "the bank is down")
                         .screenshot("troubled-overview");
                 browser.click("55 runs")
-                        .shows("Next page", "retry --state=failed --since=1h Checkout.mail")
+                        .shows("Next page")
+                        .matches("retry --state=failed --since=1h --as-of=\\S+ Checkout.mail")
                         .lacks("transfer-");
                 browser.screenshot("troubled-runs");
                 browser.click("Next page").shows("mail-0 ").lacks("mail-54");

@@ -39,7 +39,8 @@ class RunsCommandTest {
             assertThat(runs(1, store, "show Checkout.place stuck"))
                     .containsPattern("failure +2 +charge .*IllegalStateException: unavailable")
                     .contains("at com.acme.Checkout.failIfBroken")
-                    .isEqualTo(runs(1, pid, "show Checkout.place stuck"));
+                    .contains("reknit runs " + store + " retry Checkout.place stuck")
+                    .isEqualTo(runs(1, pid, "show Checkout.place stuck").replace("runs " + pid, "runs " + store));
 
             showsUnread(pid);
             showsUnread(store);
@@ -47,7 +48,7 @@ class RunsCommandTest {
             endings(shop, pid);
             bulk(shop, pid);
             restoredCopyIsPaused(store);
-            runs(0, pid, "pause");
+            runs(0, store, "pause"); // The command finds the process that has the folder open.
             assertThat(runs(3, pid, "--store other")).contains("--store: default");
         }
         assertThat(runs(0, store, "list Checkout.place"))
@@ -172,6 +173,11 @@ class RunsCommandTest {
             assertThat(runs(0, place, "--key-contains hang"))
                     .contains("in label since", "process " + shop.process().pid());
         });
+        assertThat(runs(0, place, "list Checkout.mail --key-contains MAIL-54")).contains("No runs");
+        assertThat(runs(0, place, "list Checkout.mail --key-contains MAIL-54 --ignore-case"))
+                .contains("mail-54");
+        assertThat(runs(0, place, "delete --state failed --as-of 2020-01-01T00:00:00Z"))
+                .contains("delete 0 runs");
         assertThat(runs(0, place, "delete Checkout.mail --state failed --key-contains l-1"))
                 .contains("delete 11 runs");
         assertThat(runs(0, place, "delete Checkout.transfer --state waiting")).contains("0 runs. Skipped 20");

@@ -542,6 +542,11 @@ public final class Engine implements RunOwner {
     // ---- Accessors, delegation and closing
 
     @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
     public RunStore store() {
         return store;
     }

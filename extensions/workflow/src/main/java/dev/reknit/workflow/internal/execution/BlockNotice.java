@@ -1,15 +1,15 @@
 package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.event.Notice;
-import dev.reknit.runtime.internal.OperatingSystem;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
-import dev.reknit.workflow.internal.history.BlockedStep;
-import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.operator.Remedies;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Values;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,60 +28,25 @@ final class BlockNotice {
         return (problem + detail).replace('\0', ' ');
     }
 
-    static Notice of(Execution execution, String reason) {
-        Notice general = WorkflowCode.WORKFLOW_BLOCKED.with(execution.run.name(), execution.run.key(), reason);
+    /** Returns the event of a run that was just released with a halt. */
+    static Notice of(Execution execution, Halt stop) {
+        StoredRun run = execution.run;
+        List<StoredRecord> history = Stream.concat(execution.records().stream(), Stream.ofNullable(stop.unwritten))
+                .toList();
+        String prefix = Remedies.prefix(
+                List.of(Long.toString(ProcessHandle.current().pid()), "--store=" + execution.engine.name()));
+        String fix = new Remedies(run.name(), loggable(run.key()), new RunReason(stop.reason), history)
+                .freeing().stream()
+                        .map(each -> each.label() + ": " + Remedies.command(prefix, each))
+                        .collect(Collectors.joining("; "));
+        Notice general = WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason);
         Map<String, Object> values = new LinkedHashMap<>(general.values());
-        values.put("fix", fix(execution, new RunReason(reason)).replaceAll("\\p{Cc}", " "));
+        values.put("fix", fix.replaceAll("\\p{Cc}", " "));
         return new Notice(general.condition(), values);
     }
 
-    private static String fix(Execution execution, RunReason reason) {
-        String name = execution.run.name();
-        String key = execution.run.key();
-        UUID message = execution.waits.unaccepted();
-        if (message != null) {
-            return "deploy code that reads the message, or run: " + command("discard", name, key, message.toString());
-        }
-        int bug = execution.bugs.blockingStep();
-        boolean needsForce = bug != Bugs.NO_STEP
-                && !RetryRules.stepsAfter(bug, execution.records()).isEmpty();
-        String force = needsForce ? " --force" : "";
-        String retry = (needsForce ? "check that the later steps have not reversed its work, " : "")
-                + "fix the cause, then run: " + command("retry" + force, name, key);
-        BlockedStep call = execution.bugs.blockedCall();
-        if (call == null && reason.isMisfit()) {
-            call = BlockedStep.of(reason, execution.records());
-        }
-        if (call != null && reason.isInDoubt()) {
-            return "find out whether the call took effect. If not, run: " + command("retry", name, key) + "; if so, run"
-                    + completion(call, command("complete", name, key, call.name()));
-        }
-        return call == null
-                ? retry
-                : retry + "; or do the step's work by other means, and run"
-                        + completion(call, command("complete" + force, name, key, call.name()));
-    }
-
-    /** The value is an option, so it must precede the {@code --} that ends the options. */
-    static String completion(BlockedStep call, String command) {
-        if (call.type().equals(BlockedStep.VOID)) {
-            return ": " + command;
-        }
-        String withValue = command.replaceFirst("^(reknit runs PLACE complete( --force)?) -- ", "$1 VALUE -- ");
-        return " with its result as VALUE, such as --string TEXT: "
-                + (withValue.equals(command) ? command + " VALUE" : withValue);
-    }
-
-    /**
-     * The command line takes a leading {@code -} for an option, and a single {@code @} for a file of arguments. A log
-     * escapes quotes, which would let a shell execute the rest of a key, so such a key gets a placeholder.
-     */
-    static String command(String action, String... arguments) {
-        return "reknit runs PLACE " + action
-                + (Stream.of(arguments).anyMatch(each -> each.startsWith("-")) ? " -- " : " ")
-                + Stream.of(arguments)
-                        .map(each -> each.matches("[^'\"\\\\\\p{Cc}]*") ? each : "KEY")
-                        .map(each -> OperatingSystem.shellArgument(each.replaceFirst("^@(?=.)", "@@")))
-                        .collect(Collectors.joining(" "));
+    /** A log escapes quotes, which would let a shell execute the rest of a key, so such a key gets a placeholder. */
+    static String loggable(String key) {
+        return key.matches("[^'\"\\\\\\p{Cc}]*") ? key : "KEY";
     }
 }

@@ -252,14 +252,15 @@ public final class RunEnding {
      */
     private void releaseAsBlocked(Halt stop) {
         boolean hasNewReason = execution.history().sameBlock(stop.reason) == null;
-        boolean wasOwner = engine.release(run, hasNewReason || isLastBlockOutdated() ? withBlockRecord(stop) : stop);
+        Halt recorded = hasNewReason || isLastBlockOutdated() ? withBlockRecord(stop) : stop;
+        boolean wasOwner = engine.release(run, recorded);
         // Only the owner reports the run as blocked. A former owner may merely have read its successor's records.
         if (wasOwner && (hasNewReason || execution.isRetried())) {
             Throwable cause = stop.getCause();
             // OpenTelemetry's conventions reserve _OTHER for an error without a type.
             execution.trace.stopped(
                     stop.state, cause == null ? "_OTHER" : cause.getClass().getName());
-            engine.publish(BlockNotice.of(execution, stop.reason), stop.getCause());
+            engine.publish(BlockNotice.of(execution, recorded), cause);
         }
     }
 
@@ -318,15 +319,9 @@ public final class RunEnding {
 
     private static String describeBlock(String reason, @Nullable Throwable cause) {
         String misuse = cause != null && Misuses.is(cause) ? ": " + cause.getMessage() : "";
-        if (reason.startsWith(RunReason.NO_HEAP)) {
-            return "is blocked: " + reason + ". It continues by itself";
-        }
-        if (new RunReason(reason).isInDoubt()) {
-            return "is blocked: " + reason + ". Complete the step with reknit runs if it has, or else retry it";
-        }
-        String remedy = new RunReason(reason).isMisfit()
-                ? ". It continues by itself once its code is restored or fixed"
-                : ". Retry, cancel or abandon it with reknit runs";
-        return "is blocked: " + reason + misuse + remedy;
+        return "is blocked: " + reason + misuse
+                + (new RunReason(reason).isReplayedAutomatically()
+                        ? ". It continues by itself once the cause is fixed"
+                        : ". The action show of reknit runs prints the commands that free it");
     }
 }

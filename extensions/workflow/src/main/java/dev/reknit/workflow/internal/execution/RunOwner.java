@@ -16,6 +16,9 @@ public interface RunOwner {
 
     RunStore store();
 
+    /** Returns the name of the store. */
+    String name();
+
     Environment environment();
 
     TestSupport tests();

@@ -269,7 +269,7 @@ public final class StepCall implements DurableAttempts {
         if (recorded.length == 0) {
             return;
         }
-        String failed = "the changes of " + operation.stepName() + " to its arguments cannot be repeated";
+        String failed = RunReason.CHANGES_OF + operation.stepName() + " to its arguments cannot be repeated";
         String problem;
         try {
             ArgumentChanges read = changes != null ? changes : readArguments();
@@ -543,7 +543,7 @@ public final class StepCall implements DurableAttempts {
                 outcome = appendFailure(failure);
             }
         } catch (RuntimeException unrecorded) {
-            throw execution.block("the outcome of " + operation.stepName() + " cannot be recorded", unrecorded);
+            throw execution.block(RunReason.OUTCOME_OF + operation.stepName() + " cannot be recorded", unrecorded);
         } finally {
             recordLock.unlock();
             lock.unlock();
@@ -601,7 +601,7 @@ public final class StepCall implements DurableAttempts {
     }
 
     private Halt blockAsUnsaved(@Nullable Object problem) {
-        return execution.block("the result of " + operation.stepName() + " cannot be saved: " + problem, null);
+        return execution.block(RunReason.RESULT_OF + operation.stepName() + " cannot be saved: " + problem, null);
     }
 
     private StoredRecord resultRecord(@Nullable Object value) {
@@ -691,7 +691,7 @@ public final class StepCall implements DurableAttempts {
             }
             return GuardedMethod.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
         } catch (RuntimeException unreadable) {
-            throw execution.blockAsMisfit("the outcome of " + operation.stepName() + " cannot be read", unreadable);
+            throw execution.blockAsMisfit(RunReason.OUTCOME_OF + operation.stepName() + " cannot be read", unreadable);
         }
     }
 

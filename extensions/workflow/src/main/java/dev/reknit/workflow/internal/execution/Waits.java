@@ -15,6 +15,7 @@ import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.Replies;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Values;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
@@ -439,7 +440,7 @@ public final class Waits {
             return (T) GuardedMethod.boxed(type).cast(values.decode(record.payload(), WaitRecords.ID_BYTES));
         } catch (RuntimeException unreadable) {
             // With the id, each further unreadable message is a new reason, and is reported.
-            String id = unaccepted == null ? "" : "; its id is " + unaccepted;
+            String id = unaccepted == null ? "" : RunReason.MESSAGE_ID + unaccepted;
             throw execution.blockAsMisfit("the " + record.name() + " is not a " + type.getName() + id, unreadable);
         }
     }
@@ -461,11 +462,6 @@ public final class Waits {
     /** Returns the ids of the messages that the body has received. */
     Set<UUID> received() {
         return received;
-    }
-
-    @Nullable
-    UUID unaccepted() {
-        return unaccepted;
     }
 
     /** Lets a wait on the thread read the store now. Any thread may call it. */

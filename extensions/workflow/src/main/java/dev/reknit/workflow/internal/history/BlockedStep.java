@@ -39,11 +39,13 @@ public record BlockedStep(int position, String name, Fingerprint arguments, Stri
                 .filter(each -> hasBug
                         || each.kind() == Kind.ATTEMPT
                         || each.kind() == Kind.UNSAVED
+                        || (each.kind() == Kind.BEGIN && reason.isInDoubt())
                         || (isGiven(each) && reason.isMisfit()))
                 .map(each -> new BlockedStep(
                         each.position(),
                         each.name(),
-                        Fingerprint.in(each.payload()),
+                        // Without the key of an encrypted store, the payload is empty.
+                        Fingerprint.in(Arrays.copyOf(each.payload(), Fingerprint.BYTES)),
                         each.position() < 0 ? VOID : UNKNOWN))
                 .orElse(null);
     }

@@ -3,7 +3,9 @@ package dev.reknit.workflow.internal.store;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the text in {@link StoredRun#reason}. Processes of other releases read and write it too, so its forms are
@@ -53,11 +55,25 @@ public record RunReason(String text) {
     /** Begins the reason of a run whose step was interrupted after it had begun a call that must not be repeated. */
     public static final String IN_DOUBT = "a call that is not idempotent may have taken effect: ";
 
+    /** Precedes the id of the unread message that has blocked a run. */
+    public static final String MESSAGE_ID = "; its id is ";
+
+    /** Precedes the name of a step whose outcome cannot be recorded or read. */
+    public static final String OUTCOME_OF = "the outcome of ";
+
+    /** Precedes the name of a step whose result cannot be saved. */
+    public static final String RESULT_OF = "the result of ";
+
+    /** Precedes the name of a step whose changes to its arguments a replay cannot repeat. */
+    public static final String CHANGES_OF = "the changes of ";
+
     /** Begins and ends a mark. */
     public static final String MARK_DELIMITER = "\u001f";
 
     private static final Pattern MARK =
             Pattern.compile(MARK_DELIMITER + "([^" + MARK_DELIMITER + "]*)" + MARK_DELIMITER);
+
+    private static final Pattern UNREAD = Pattern.compile(MESSAGE_ID + "([0-9a-f-]{36})");
 
     public static RunReason of(StoredRun run) {
         return new RunReason(run.reason());
@@ -133,6 +149,35 @@ public record RunReason(String text) {
 
     public boolean isInDoubt() {
         return text.startsWith(IN_DOUBT);
+    }
+
+    /** Returns the id of the unread message that has blocked the run; null if none has. */
+    public @Nullable String unreadMessage() {
+        Matcher id = UNREAD.matcher(text);
+        return isMisfit() && id.find() ? id.group(1) : null;
+    }
+
+    /** Returns whether an exception of exactly this class has blocked the run. */
+    public boolean hasCause(Class<? extends Throwable> type) {
+        return text.endsWith(" (" + type.getName() + ")");
+    }
+
+    /** Returns whether the recorded outcome of a step cannot be read. */
+    public boolean lacksOutcomeOf(String step) {
+        return text.startsWith(MISFIT + OUTCOME_OF + step + " ");
+    }
+
+    /** Returns whether a step has ended, but the store has rejected its record. */
+    public boolean isUnrecorded(String step) {
+        return text.startsWith(OUTCOME_OF + step + " ");
+    }
+
+    public boolean lacksChanges() {
+        return text.startsWith(MISFIT + CHANGES_OF);
+    }
+
+    public boolean isUnsaved() {
+        return text.startsWith(RESULT_OF);
     }
 
     public boolean isBlockedByChild() {

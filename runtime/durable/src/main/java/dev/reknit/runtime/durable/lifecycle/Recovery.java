@@ -463,8 +463,11 @@ public final class Recovery implements ReplayListener {
             return;
         }
         object.store().meters().recovered(nanos);
-        // A load by key is routine, and may happen for every request, so it gets no event.
-        boolean isRoutine = object.isObtainedByKey() || Activation.isMovable(object.identity());
+        // A load by key is routine, and may happen for every request, so it gets no event. Nor do the objects in which
+        // Reknit stores the runs of workflows.
+        boolean isRoutine = object.isObtainedByKey()
+                || Activation.isMovable(object.identity())
+                || object.identity().name().startsWith("reknit.runs");
         if (!isRoutine && environment.wants(RecoveryEvent.Done.class)) {
             environment.publish(new RecoveryEvent.Done(
                     object.toString(),

@@ -1,0 +1,18 @@
+package dev.reknit.cli.console;
+
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.store.KeyProvider;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of {@code reknit console}.
+ *
+ * @param keyOptions the options by which a suggested command gets the same keys
+ * @param showsArguments whether the history of an object has the values of arguments
+ */
+public record ConsoleOptions(
+        @Nullable KeyProvider keys,
+        List<String> keyOptions,
+        @Nullable BackupTarget repository,
+        boolean showsArguments) {}

@@ -1,0 +1,8 @@
+package com.acme;
+
+import java.util.StringJoiner;
+
+/** An argument whose changes a replay cannot repeat, until a later version of {@link Stuck} declares it a service. */
+class Tally {
+    final StringJoiner lines = new StringJoiner(",");
+}
