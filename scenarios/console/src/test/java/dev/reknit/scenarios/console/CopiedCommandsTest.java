@@ -128,7 +128,7 @@ class CopiedCommandsTest {
             browser.screenshot(run.key);
         }
         if (run.action.equals("complete")) {
-            browser.submit("result", run.key.equals("unsaveable") ? "--string=R-1" : "R-1")
+            browser.submit("result", run.key.matches("unsaveable|wrong") ? "--string=R-1" : "R-1")
                     .shows("--string=R-1");
         }
         return browser.copy(1);
