@@ -55,7 +55,9 @@ public final class CallPaths {
     }
 
     private static List<Supplier<String>> calls(Site... sites) {
-        return Stream.of(sites).<Supplier<String>>map(each -> () -> each.get("key")).toList();
+        return Stream.of(sites)
+                .<Supplier<String>>map(each -> () -> each.get("key"))
+                .toList();
     }
 
     private static void rejections(Turns turns, int frames) {

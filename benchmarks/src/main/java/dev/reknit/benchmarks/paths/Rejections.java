@@ -116,7 +116,12 @@ final class Rejections {
                 RateLimiter.of("call", one)::executeSupplier,
                 of(Failsafe.with(
                         dev.failsafe.RateLimiter.<String>burstyBuilder(1, HOUR).build())),
-                TypedGuard.create(String.class).withRateLimit().limit(1).window(1, HOURS).done().build()::get);
+                TypedGuard.create(String.class)
+                        .withRateLimit()
+                        .limit(1)
+                        .window(1, HOURS)
+                        .done()
+                        .build()::get);
     }
 
     private static io.github.resilience4j.circuitbreaker.CircuitBreaker resilience4jBreaker() {
@@ -130,7 +135,10 @@ final class Rejections {
     }
 
     private static TypedGuard.Builder<String> smallRyeBreaker() {
-        return TypedGuard.create(String.class).withCircuitBreaker().delay(1, HOURS).done();
+        return TypedGuard.create(String.class)
+                .withCircuitBreaker()
+                .delay(1, HOURS)
+                .done();
     }
 
     private static Contender of(FailsafeExecutor<String> policies) {
@@ -139,7 +147,9 @@ final class Rejections {
 
     private static List<Supplier<String>> overload(Consumer<Contender> preparation, Contender... contenders) {
         List.of(contenders).forEach(preparation);
-        return Stream.of(contenders).<Supplier<String>>map(each -> () -> call(each)).toList();
+        return Stream.of(contenders)
+                .<Supplier<String>>map(each -> () -> call(each))
+                .toList();
     }
 
     private static String call(Contender contender) {

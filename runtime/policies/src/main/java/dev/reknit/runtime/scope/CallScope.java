@@ -122,7 +122,8 @@ public final class CallScope {
     public String toString() {
         String known = description;
         if (known == null) {
-            known = policy + (name.isEmpty() ? "" : "(\"" + name + "\")") + " on " + context.method().site();
+            known = policy + (name.isEmpty() ? "" : "(\"" + name + "\")") + " on "
+                    + context.method().site();
             description = known;
         }
         return known;

@@ -133,12 +133,15 @@ public class Template implements Guarded {
             ticket = way == null ? QUIET : way.slot0.enter(this, script);
             future = reknit$future(script);
         } catch (Throwable failure) {
-            return (Future<@Nullable Object>) FUTURE.stageFailed(way, Gate.tickets(way, ticket), failure, this, new Object[] {script});
+            return (Future<@Nullable Object>)
+                    FUTURE.stageFailed(way, Gate.tickets(way, ticket), failure, this, new Object[] {script});
         }
-        if (Gate.succeededAlready(future) && (way == null || ticket == QUIET || way.slot0.leave(ticket, this, script))) {
+        if (Gate.succeededAlready(future)
+                && (way == null || ticket == QUIET || way.slot0.leave(ticket, this, script))) {
             return future;
         }
-        return (Future<@Nullable Object>) FUTURE.staged(way, Gate.tickets(way, ticket), future, this, new Object[] {script});
+        return (Future<@Nullable Object>)
+                FUTURE.staged(way, Gate.tickets(way, ticket), future, this, new Object[] {script});
     }
 
     @SuppressWarnings("unchecked")

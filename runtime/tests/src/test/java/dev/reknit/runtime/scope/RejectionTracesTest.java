@@ -55,9 +55,12 @@ class RejectionTracesTest {
     @Test
     void bulkhead(VirtualTime time) {
         assertThat(busy()).isNotDone();
-        assertStorm(time, () -> {
-            throw busy().handle((value, failure) -> failure).getNow(null);
-        }, "1 run at a time");
+        assertStorm(
+                time,
+                () -> {
+                    throw busy().handle((value, failure) -> failure).getNow(null);
+                },
+                "1 run at a time");
         response.complete("done");
     }
 

@@ -149,11 +149,19 @@ class SettingsAllocationTest {
                                         Fallback.class,
                                         Classify.class,
                                         Idempotent.class)),
-                        check("keyed", this::keyed, List.of(Retry.class, CircuitBreaker.class, Bulkhead.class, RateLimit.class)),
+                        check(
+                                "keyed",
+                                this::keyed,
+                                List.of(Retry.class, CircuitBreaker.class, Bulkhead.class, RateLimit.class)),
                         check(
                                 "resilient",
                                 this::resilient,
-                                List.of(Retry.class, Timeout.class, CircuitBreaker.class, Bulkhead.class, Classify.class)))
+                                List.of(
+                                        Retry.class,
+                                        Timeout.class,
+                                        CircuitBreaker.class,
+                                        Bulkhead.class,
+                                        Classify.class)))
                 .flatMap(List::stream)
                 .toList());
         // A platform thread, since virtual ones have no counter.
@@ -190,7 +198,8 @@ class SettingsAllocationTest {
         try (var unused = Reknit.addListener(events::add)) {
             Reknit.configuration().set(ofMethod);
             // The first calls build the plan, and grow the window of a rolling limit.
-            long bytes = LongStream.generate(() -> bytesOf(call)).limit(ROUNDS).min().orElseThrow();
+            long bytes =
+                    LongStream.generate(() -> bytesOf(call)).limit(ROUNDS).min().orElseThrow();
             assertThat(events).noneMatch(Event.PlanRejected.class::isInstance);
             return bytes;
         } finally {

@@ -59,7 +59,9 @@ public final class HttpServers {
         // Brackets after the name of a breaker would be taken for its key.
         String server = address.toLowerCase(Locale.ROOT).replace('[', '<').replace(']', '>');
         Current now = servers.current();
-        String configuration = now.configurations.isEmpty() ? "" : HttpSettings.select(now.configurations, server, withoutPort(address));
+        String configuration = now.configurations.isEmpty()
+                ? ""
+                : HttpSettings.select(now.configurations, server, withoutPort(address));
         boolean idempotent = Idempotency.ofMethod(method) == Idempotency.IDEMPOTENT;
         Variant variant = new Variant(
                 servers.admit(server) ? server : null,
