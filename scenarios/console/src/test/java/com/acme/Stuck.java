@@ -214,7 +214,7 @@ public final class Stuck {
     @Step
     static void count(String key, Tally tally) {
         System.err.println("> charge " + key);
-        tally.lines.add("one");
+        tally.add("one");
     }
 
     @Step

@@ -4,5 +4,9 @@ import java.util.StringJoiner;
 
 /** An argument whose changes a replay cannot repeat, until a later version of {@link Stuck} declares it a service. */
 class Tally {
-    final StringJoiner lines = new StringJoiner(",");
+    private final StringJoiner lines = new StringJoiner(",");
+
+    void add(String line) {
+        lines.add(line);
+    }
 }
