@@ -74,7 +74,8 @@ public final class Declarations {
         Deque<String> pending = new ArrayDeque<>(of.interfaces());
         for (String next = pending.poll(); next != null; next = pending.poll()) {
             ClassModel found = seen.add(next) ? index.annotated(next).orElse(null) : null;
-            if (found != null) {
+            // The policies of a composed annotation apply to the annotated code, not to a class that implements it.
+            if (found != null && (found.access() & Opcodes.ACC_ANNOTATION) == 0) {
                 supertypes.add(found);
                 pending.addAll(found.interfaces());
             }
