@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.reknit.Fallback;
 import dev.reknit.Retry;
 import dev.reknit.testkit.ReknitTest;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -173,6 +175,30 @@ class AnnotationPlacesTest {
     @Test
     void staticMethod_usesOnlyItsOwnAnnotation() {
         assertThat(Service.ofStatic("Ada")).isEqualTo("static Ada after attempt 1");
+    }
+
+    @Retry(jitter = 0)
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Persistent {
+        int priority();
+    }
+
+    /** An instance of a composed annotation, as containers use them for qualifiers. */
+    private final class PersistentLiteral implements Persistent {
+        @Override
+        public int priority() {
+            return Service.fail(service).length();
+        }
+
+        @Override
+        public Class<Persistent> annotationType() {
+            return Persistent.class;
+        }
+    }
+
+    @Test
+    void classThatImplementsAComposedAnnotation_hasNoPolicies() {
+        assertAttempts(new PersistentLiteral()::priority, 1);
     }
 
     private void assertAttempts(ThrowingCallable call, int attempts) {
