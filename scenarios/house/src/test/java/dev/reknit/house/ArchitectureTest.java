@@ -413,7 +413,7 @@ class ArchitectureTest {
                         "time",
                         "view"));
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
-        arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
+        arrows.put("jmx", Set.of("", "config", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state.wrappers", Set.of());
         arrows.put("state.fields", Set.of("", "config"));
         arrows.put("state.reserve", Set.of());
