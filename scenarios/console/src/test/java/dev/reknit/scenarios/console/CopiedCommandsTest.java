@@ -166,7 +166,12 @@ class CopiedCommandsTest {
         awaitState("crashes", "BLOCKED");
         awaitState("loop", "BLOCKED");
         deploy(2);
-        List.of("changed", "renamed", "arguments").forEach(each -> runs("retry", "order", each));
+        for (String each : List.of("changed", "renamed", "arguments")) {
+            // The application registers its MBeans a second after its start, and commands are rejected until then.
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(runs("retry", "order", each)).contains("Recorded"));
+        }
         for (Case each : OF_SECOND_VERSION) {
             application.ask("break " + each.key);
         }
