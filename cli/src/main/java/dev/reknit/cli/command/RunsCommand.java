@@ -521,6 +521,10 @@ public final class RunsCommand implements Callable<Integer> {
             if (withValues) {
                 RunValues.printAll(run.name(), values, pending, out);
             }
+            Path folder = commands.isEmpty() || store.pid() != null ? null : store.place().pathIfAny();
+            if (folder != null && FolderOwner.pid(folder) == null) {
+                out.printf("%nStart the application before you run a command.%n");
+            }
             commands.forEach((label, command) -> out.printf("%n%s:%n    %s%n", Texts.plain(label), command));
         }
         return run.state() == RunState.BLOCKED;

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param backupTargets the backup target of each store
  * @param backupFailures for each store, why its last backup failed; empty if it did not fail, and absent if the outcome
  *     is unknown
- * @param rejectedSettings why settings are not in effect, by their method, field or file
+ * @param rejectedSettings why settings are not in effect, by their key, method, field or file
  */
 record ConsoleReading(
         ProgramView view,

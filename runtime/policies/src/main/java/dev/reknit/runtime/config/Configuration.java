@@ -53,7 +53,7 @@ public final class Configuration {
     /** The keys of each problem that has been reported, by its text. */
     private final Map<String, Set<String>> reportedProblems = new ConcurrentHashMap<>();
 
-    /** Why the settings of each method or field are not in effect, by its qualified name. */
+    /** Why settings are not in effect, by the qualified name of their method or field, or by their key. */
     private final Map<String, String> rejections = new ConcurrentHashMap<>();
 
     /**
@@ -375,6 +375,7 @@ public final class Configuration {
             }
             // A problem that remains after its keys have changed is reported again.
             reportedProblems.values().removeIf(each -> !Collections.disjoint(each, changed));
+            rejections.keySet().removeAll(changed);
             for (Class<?> each : List.copyOf(inspected)) {
                 inspect(each, sources.of(each.getClassLoader()));
             }
@@ -492,7 +493,9 @@ public final class Configuration {
                     checkClass(key, type.getClassLoader());
                 }
             } catch (IllegalArgumentException withoutEffect) {
-                reportUnmatched(type.getClassLoader(), each.key(), each + ": " + withoutEffect.getMessage());
+                String reason = each + ": " + withoutEffect.getMessage();
+                rejections.put(each.key(), reason);
+                reportUnmatched(type.getClassLoader(), each.key(), reason);
             } catch (LinkageError unloadable) {
                 // The class refers to a missing class. That error is reported when the plan of its method is built.
                 continue;
@@ -591,7 +594,7 @@ public final class Configuration {
     }
 
     /**
-     * Returns why settings are not in effect, by the method, field or file that has them.
+     * Returns why settings are not in effect, by their key, or by the method, field or file that has them.
      *
      * @hidden Internal; not part of the API.
      */

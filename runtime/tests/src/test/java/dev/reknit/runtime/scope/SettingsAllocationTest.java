@@ -60,12 +60,13 @@ class SettingsAllocationTest {
             "Classify/failIf", "isEmpty",
             "Classify/retryIf", "isEmpty",
             "CircuitBreaker/minimumCalls", "5",
+            "RateLimit/type", "ROLLING", // SMOOTH spaces the calls, so some of these would wait.
             "RateLimit/value", Integer.toString(PERMITS));
 
-    /** The further settings without which a setting is invalid, or rejects calls. */
+    /** The further settings without which a setting is invalid. */
     private static final Map<String, Map<String, String>> REQUIRED = Map.of(
             "Retry/awaitRecovery", Map.of("Retry/callTimeout", "170s"),
-            "RateLimit/type", Map.of("RateLimit/value", "1000000", "RateLimit/maxWait", "100s"));
+            "RateLimit/type", Map.of("RateLimit/value", "1000000"));
 
     @Retry
     String retry(String key) {

@@ -357,7 +357,7 @@ class PagesTest {
             browser.click("Objects").shows("The store has no objects");
             browser.click("Workflows").shows("declined Checkout.place 1 failed", "stuck Checkout.place 1 blocked");
             browser.click("stuck")
-                    .shows("reserve result", "charge failure", "password=***#orders' retry Checkout.place stuck")
+                    .shows("reserve result", "charge failure", "password=***#orders' ", " retry Checkout.place stuck")
                     .lacks(SharedStore.PASSWORD);
         }
     }

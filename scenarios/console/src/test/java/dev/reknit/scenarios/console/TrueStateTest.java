@@ -104,6 +104,10 @@ class TrueStateTest {
         configure("com.acme.Payments/pay/Retry/maxRetries = many");
         application.ask("reload");
         browser.click("Overview").shows("The settings of com.acme.Payments.pay() are rejected", "many");
+        configure("com.acme.Payments/pya/Retry/maxRetries = 5");
+        application.ask("reload");
+        browser.shows("The settings of com.acme.Payments/pya/Retry/maxRetries are rejected")
+                .lacks("many");
         configure("");
         application.ask("reload");
         browser.lacks("are rejected");
