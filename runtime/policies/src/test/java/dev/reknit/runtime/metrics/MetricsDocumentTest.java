@@ -25,7 +25,8 @@ class MetricsDocumentTest {
     void table_hasEachMeterWithItsTagsAndTheirValues() throws IOException {
         Map<String, List<String>> table = new TreeMap<>();
         for (String line : Files.readAllLines(Path.of("..", "..", "docs", "reference", "metrics.md"))) {
-            if (line.startsWith("| `ft.")) {
+            // The gauges of workflows belong to an extension, and have a table of their own.
+            if (line.startsWith("| `ft.") && !line.startsWith("| `ft.workflow.")) {
                 String[] cells = line.split(" *\\| *", -1);
                 String tags = Arrays.stream(cells[4].split("; "))
                         .map(each -> new TreeSet<>(Arrays.asList(each.split(" = |, "))).toString())
