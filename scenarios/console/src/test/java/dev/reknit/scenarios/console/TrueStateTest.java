@@ -107,7 +107,7 @@ class TrueStateTest {
         configure("com.acme.Payments/pya/Retry/maxRetries = 5");
         application.ask("reload");
         browser.shows("The settings of com.acme.Payments/pya/Retry/maxRetries are rejected")
-                .lacks("many");
+                .lacks("pay() are rejected");
         configure("");
         application.ask("reload");
         browser.lacks("are rejected");
