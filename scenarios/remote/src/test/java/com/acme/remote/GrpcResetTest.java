@@ -20,6 +20,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
@@ -80,15 +81,20 @@ class GrpcResetTest {
     }
 
     private Verdict verdictOfCancellation() {
+        return verdictOf(Status.Code.CANCELLED);
+    }
+
+    private Verdict verdictOf(Status.Code... codes) {
         Throwable failure = catchThrowable(result::get).getCause();
-        assertThat(Status.fromThrowable(failure).getCode()).as("%s", failure).isEqualTo(Status.Code.CANCELLED);
+        assertThat(Status.fromThrowable(failure).getCode()).as("%s", failure).isIn(List.of(codes));
         return new GrpcFailures().classify(failure);
     }
 
     @Test
     void serverStops_isTransient() {
         server.shutdownNow();
-        assertThat(verdictOfCancellation()).isEqualTo(Verdict.TRANSIENT);
+        // The client sees either the reset of its stream, or first the end of the connection.
+        assertThat(verdictOf(Status.Code.CANCELLED, Status.Code.UNAVAILABLE)).isEqualTo(Verdict.TRANSIENT);
     }
 
     @Test
