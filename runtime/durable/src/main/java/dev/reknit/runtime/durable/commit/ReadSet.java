@@ -60,6 +60,9 @@ public final class ReadSet extends ReadLog {
     /** If the search for a held part visits more objects, locking its last owner is cheaper than going on. */
     private static final int MAX_SEARCH_BEFORE_LOCK = 1_000;
 
+    /** How often a search begins, if the writes of another call keep it from reading every object. */
+    private static final int SEARCHES = 4;
+
     private final AtomicUnit unit;
     private final Site site;
 
@@ -320,7 +323,14 @@ public final class ReadSet extends ReadLog {
         if (root != null && owner.isMovable()) {
             readHeldPart(part, owner);
         } else if (root != null && !hasLeft(part, root)) {
-            lock(owner);
+            try {
+                lock(owner);
+            } catch (CheckpointDeadlockException deadlock) {
+                // The short search may have ended in doubt. A full one costs less than rejecting the call needlessly.
+                if (conflicting != null || !hasLeft(part, root, Integer.MAX_VALUE)) {
+                    throw deadlock;
+                }
+            }
         }
     }
 
@@ -334,12 +344,16 @@ public final class ReadSet extends ReadLog {
 
     /** Returns whether a short search shows that a part has left its last owner. */
     private boolean hasLeft(Object part, Object owner) {
+        return hasLeft(part, owner, MAX_SEARCH_BEFORE_LOCK);
+    }
+
+    private boolean hasLeft(Object part, Object owner, int maxVisits) {
         if (formerParts.contains(part)) {
             return true;
         }
         Set<Object> wanted = newIdentitySet();
         wanted.add(part);
-        if (mayContain(owner, wanted, MAX_SEARCH_BEFORE_LOCK)) {
+        if (mayContain(owner, wanted, maxVisits)) {
             return false;
         }
         if (formerParts.isEmpty()) {
@@ -486,18 +500,23 @@ public final class ReadSet extends ReadLog {
     /** Searches without the lock, whose holder may be waiting for this thread. Returns true if in doubt. */
     private static boolean mayContain(Object root, Set<Object> parts, int maxVisits) {
         return UndoLog.readPaused(() -> {
-            try {
-                GraphWalk walk = new GraphWalk(ObjectTable.lookingOn(), root);
-                for (int visits = 0; !walk.isDone(); visits++) {
-                    if (visits == maxVisits || parts.contains(walk.next())) {
-                        return true;
+            for (int i = 0; i < SEARCHES; i++) {
+                try {
+                    GraphWalk walk = new GraphWalk(ObjectTable.lookingOn(), root);
+                    for (int visits = 0; !walk.isDone(); visits++) {
+                        if (visits == maxVisits || parts.contains(walk.next())) {
+                            return true;
+                        }
+                        boolean unused = walk.read();
                     }
-                    boolean unused = walk.read();
+                    if (!walk.isIncomplete()) {
+                        return false;
+                    }
+                } catch (RuntimeException changing) {
+                    // Like an incomplete walk, this proves nothing.
                 }
-                return walk.isIncomplete();
-            } catch (RuntimeException changing) {
-                return true;
             }
+            return true;
         });
     }
 

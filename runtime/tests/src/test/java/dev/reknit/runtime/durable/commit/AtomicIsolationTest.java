@@ -106,6 +106,11 @@ class AtomicIsolationTest {
         }
 
         @Journaled
+        void putSpareFirst(Ticket spare) {
+            spares.add(0, spare);
+        }
+
+        @Journaled
         Ticket takeSpare() {
             return spares.remove(0);
         }
@@ -412,6 +417,45 @@ class AtomicIsolationTest {
         });
 
         assertThat(removed.buyers).isOne();
+    }
+
+    /** The former owner is too large for the search that precedes the lock. */
+    @Test
+    void returnedPart_causesNoDeadlockWithALargeFormerOwner() {
+        atomically(() -> IntStream.range(0, 2_000).forEach(any -> seat.addSpare()));
+        seat.putSpareFirst(other.takeSpare());
+        Ticket returned = seat.takeSpare();
+        other.putSpareFirst(returned);
+
+        changeInOppositeOrders(returned).join();
+
+        assertThat(List.of(returned.buyers, seat.sales, other.sales)).containsExactly(1, 1, 2);
+    }
+
+    @Test
+    void heldPart_isNotChangedWithoutTheLockOfItsOwner() {
+        Ticket held = seat.spares.get(0);
+
+        assertThatThrownBy(() -> changeInOppositeOrders(held)).isInstanceOf(CheckpointDeadlockException.class);
+
+        atomically(seat::sell); // Waits for the other call.
+        assertThat(List.of(held.buyers, seat.sales, other.sales)).containsExactly(0, 2, 1);
+    }
+
+    /** Locks the other seat and sells a ticket, while the returned call locks the seat and then the other one. */
+    private CompletableFuture<Void> changeInOppositeOrders(Ticket ticket) {
+        Phaser bothLocked = new Phaser(2);
+        CompletableFuture<Void> opposite = start(() -> atomically(() -> {
+            seat.sell();
+            bothLocked.arriveAndAwaitAdvance();
+            other.sell();
+        }));
+        atomically(() -> {
+            other.sell();
+            bothLocked.arriveAndAwaitAdvance();
+            ticket.sell();
+        });
+        return opposite;
     }
 
     @Test
