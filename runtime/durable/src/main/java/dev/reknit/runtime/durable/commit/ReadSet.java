@@ -136,13 +136,16 @@ public final class ReadSet extends ReadLog {
                 readOwner = Keeper.of(object);
             } else if (owner != null && mayBePart(object, owner)) {
                 readHeldPart(object, owner.object());
-            } else if (owner == null ? Keeper.isOrphan(object) : owner.isClosed()) {
+            } else if (lockedOwner == null || !lockedOwner.keeps(object)) {
                 readAfterReload(object);
             }
         }
     }
 
-    /** Waits for a reload that may be running, since only its end shows whether a part has kept its place. */
+    /**
+     * Locks the shared object, if any, whose state has had a part. While that object is reloaded, the part's mark names
+     * a closed keeper or none, and only the end of the reload shows whether the part has kept its place.
+     */
     private void readAfterReload(Marked part) {
         if (sharedOwnerOf(part) instanceof Marked owner) {
             read(owner);
