@@ -521,7 +521,9 @@ public final class RunsCommand implements Callable<Integer> {
             if (withValues) {
                 RunValues.printAll(run.name(), values, pending, out);
             }
-            Path folder = commands.isEmpty() || store.pid() != null ? null : store.place().pathIfAny();
+            Path folder = commands.isEmpty() || store.pid() != null
+                    ? null
+                    : store.place().pathIfAny();
             if (folder != null && FolderOwner.pid(folder) == null) {
                 out.printf("%nStart the application before you run a command.%n");
             }

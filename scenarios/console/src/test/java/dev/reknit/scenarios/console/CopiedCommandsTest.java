@@ -170,7 +170,8 @@ class CopiedCommandsTest {
             // The application registers its MBeans a second after its start, and commands are rejected until then.
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))
-                    .untilAsserted(() -> assertThat(runs("retry", "order", each)).contains("Recorded"));
+                    .untilAsserted(
+                            () -> assertThat(runs("retry", "order", each)).contains("Recorded"));
         }
         for (Case each : OF_SECOND_VERSION) {
             application.ask("break " + each.key);
