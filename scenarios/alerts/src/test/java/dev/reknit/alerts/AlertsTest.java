@@ -13,6 +13,7 @@ import dev.reknit.Locked;
 import dev.reknit.Redundant;
 import dev.reknit.Replicated;
 import dev.reknit.Retry;
+import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.cluster.Cluster;
 import dev.reknit.runtime.Environment;
@@ -121,6 +122,12 @@ class AlertsTest {
             if (key.equals("later")) {
                 Workflows.sleep(Duration.ofHours(1));
             }
+            charge(key);
+        }
+
+        /** A bug in the body would be replayed automatically, which the pause could interrupt. */
+        @Step
+        static void charge(String key) {
             throw key.equals("bug") ? new NullPointerException() : new IllegalStateException("declined");
         }
     }
