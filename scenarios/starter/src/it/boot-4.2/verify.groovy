@@ -21,7 +21,7 @@ try {
     def reknit = get('/actuator/reknit')
     assert reknit.contains('"method":"fetch()"')
     assert reknit.contains('{"attribute":"maxRetries","value":"2","from":"reknit.methods[com.acme.shop.Prices/fetch].retry.max-retries in application.yml:7"}')
-    assert reknit.contains('{"attribute":"delay","value":"250","from":"reknit.configs.default.retry.delay in application.yml:4"}')
+    assert reknit.contains('{"attribute":"delay","value":"250ms","from":"reknit.configs.default.retry.delay in application.yml:4"}')
     assert get('/actuator/reknitevents').contains('CALL_RECOVERED')
     assert !log.contains('not woven') : log
 } finally {
