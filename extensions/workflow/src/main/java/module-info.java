@@ -1,4 +1,5 @@
 /** Methods that finish after a crash. */
+@SuppressWarnings("module") // The modules of the qualified exports are built later.
 module dev.reknit.workflow {
     requires transitive dev.reknit.durable;
     requires java.management;
@@ -8,10 +9,17 @@ module dev.reknit.workflow {
     exports dev.reknit.workflow;
     exports dev.reknit.workflow.testing;
 
-    // JMX needs an unqualified export.
     exports dev.reknit.workflow.internal;
+    exports dev.reknit.workflow.internal.engine to
+            dev.reknit.springboot;
+
+    // JMX needs unqualified exports.
+    exports dev.reknit.workflow.internal.operator;
+    exports dev.reknit.workflow.internal.store;
 
     opens dev.reknit.workflow.internal to
+            dev.reknit.durable;
+    opens dev.reknit.workflow.internal.store to
             dev.reknit.durable;
 
     provides dev.reknit.runtime.PackageOpener with

@@ -13,6 +13,8 @@ module dev.reknit.durable {
 
     exports dev.reknit.runtime.atomic;
     exports dev.reknit.runtime.durable;
+    exports dev.reknit.runtime.durable.backup to
+            dev.reknit.policies;
     exports dev.reknit.runtime.durable.check to
             dev.reknit.testkit,
             dev.reknit.workflow;
@@ -24,9 +26,18 @@ module dev.reknit.durable {
             dev.reknit.jdbc;
     exports dev.reknit.runtime.encoding;
     exports dev.reknit.runtime.encoding.bytebuddy;
-    exports dev.reknit.runtime.encoding.types to
+    exports dev.reknit.runtime.encoding.compare to
+            dev.reknit.workflow,
+            reknit.cluster;
+    exports dev.reknit.runtime.encoding.read to
+            dev.reknit.workflow;
+    exports dev.reknit.runtime.encoding.stored to
+            dev.reknit.workflow;
+    exports dev.reknit.runtime.encoding.types;
+    exports dev.reknit.runtime.encoding.write to
             dev.reknit.workflow;
     exports dev.reknit.runtime.journal;
+    exports dev.reknit.runtime.journal.commands;
 
     uses dev.reknit.runtime.encoding.StateCodec;
 

@@ -14,8 +14,6 @@ module dev.reknit.state {
     exports dev.reknit.runtime.state.tracked.bytebuddy;
     exports dev.reknit.runtime.state.codecs to
             dev.reknit.workflow;
-    exports dev.reknit.runtime.state.keys to
-            dev.reknit.durable;
     exports dev.reknit.runtime.state.fields to
             dev.reknit.durable,
             dev.reknit.springboot,

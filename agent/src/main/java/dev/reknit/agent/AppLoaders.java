@@ -1,6 +1,6 @@
 package dev.reknit.agent;
 
-import dev.reknit.runtime.encoding.LaterClasses;
+import dev.reknit.runtime.encoding.types.LaterClasses;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.select.Configured;
 import java.security.ProtectionDomain;

@@ -2,7 +2,7 @@ package dev.reknit.agent;
 
 import dev.reknit.agent.log.ApplicationLog;
 import dev.reknit.runtime.Gate;
-import dev.reknit.runtime.encoding.LaterClasses;
+import dev.reknit.runtime.encoding.types.LaterClasses;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.weaver.LoaderRewriter;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.beans.Beans;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;

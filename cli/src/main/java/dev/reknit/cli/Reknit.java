@@ -37,7 +37,7 @@ import dev.reknit.cli.command.VerifyCommand;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.exit.FailureText;
 import dev.reknit.cli.location.LocationArguments;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.internal.ReleaseName;
 import dev.reknit.runtime.store.FileOwners;

@@ -6,7 +6,7 @@ import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.Scratch;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.store.KeyRing;
 import dev.reknit.runtime.store.StoreLayout;
 import java.io.IOException;

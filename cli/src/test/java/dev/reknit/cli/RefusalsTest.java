@@ -7,7 +7,7 @@ import dev.reknit.cli.command.CheckpointCommand;
 import dev.reknit.cli.exit.FailureText;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.workflow.internal.WorkflowsMXBean;
+import dev.reknit.workflow.internal.operator.WorkflowsMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;

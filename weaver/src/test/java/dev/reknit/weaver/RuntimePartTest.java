@@ -19,7 +19,7 @@ class RuntimePartTest {
         assertThat(neededBy("Ldev/reknit/runtime/Gate;")).isEqualTo(RuntimePart.POLICIES);
         assertThat(neededBy("dev/reknit/runtime/Gate", "dev/reknit/runtime/state/CheckpointGate"))
                 .isEqualTo(RuntimePart.STATE);
-        assertThat(neededBy("dev/reknit/runtime/encoding/Saveable", "dev/reknit/runtime/state/UndoLog"))
+        assertThat(neededBy("dev/reknit/runtime/encoding/types/Saveable", "dev/reknit/runtime/state/UndoLog"))
                 .isEqualTo(RuntimePart.DURABLE);
     }
 

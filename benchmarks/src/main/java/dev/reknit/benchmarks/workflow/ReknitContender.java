@@ -9,7 +9,7 @@ import dev.reknit.runtime.Reknit;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;

@@ -14,7 +14,7 @@ import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreException;

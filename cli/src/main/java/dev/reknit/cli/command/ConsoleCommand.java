@@ -9,7 +9,7 @@ import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.console.ConsoleServer;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.concurrent.Callable;

@@ -10,7 +10,7 @@ import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.StoredStates.StoredState;
 import dev.reknit.runtime.encoding.StateReadException;

@@ -6,7 +6,7 @@ import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -10,7 +10,7 @@ import dev.reknit.cli.location.StorePlace;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;

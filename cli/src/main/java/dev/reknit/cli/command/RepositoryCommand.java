@@ -1,7 +1,7 @@
 package dev.reknit.cli.command;
 
 import dev.reknit.cli.location.RepositoryArguments;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;

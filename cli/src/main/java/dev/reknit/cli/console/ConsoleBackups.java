@@ -5,7 +5,7 @@ import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.reknit.cli.console;
 
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.store.KeyProvider;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

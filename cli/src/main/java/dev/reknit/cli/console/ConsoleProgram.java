@@ -9,7 +9,7 @@ import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.store.ClusterMXBean;
 import dev.reknit.runtime.store.MemberStatus;
-import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.store.RunReader;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.state.State;
 import dev.reknit.cli.state.StatePaths;
 import dev.reknit.console.Secrets;
-import dev.reknit.runtime.encoding.StateNode;
+import dev.reknit.runtime.encoding.compare.StateNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

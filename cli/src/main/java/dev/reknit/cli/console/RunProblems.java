@@ -1,12 +1,12 @@
 package dev.reknit.cli.console;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.RunReader;
-import dev.reknit.workflow.internal.RunReader.Activity;
-import dev.reknit.workflow.internal.RunReader.Query;
-import dev.reknit.workflow.internal.RunReader.Run;
-import dev.reknit.workflow.internal.RunReader.Summary;
-import dev.reknit.workflow.internal.RunStore.Count;
+import dev.reknit.workflow.internal.store.RunReader;
+import dev.reknit.workflow.internal.store.RunReader.Activity;
+import dev.reknit.workflow.internal.store.RunReader.Query;
+import dev.reknit.workflow.internal.store.RunReader.Run;
+import dev.reknit.workflow.internal.store.RunReader.Summary;
+import dev.reknit.workflow.internal.store.RunStore.Count;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.reknit.cli.copy;
 
 import dev.reknit.runtime.durable.history.WholeObject;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import java.math.BigInteger;

@@ -12,7 +12,7 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.workflow.internal.FolderRunStore;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.util.function.Consumer;
 
 /** Writes objects and runs into the empty folder of a new store. Not thread-safe. */

@@ -2,9 +2,9 @@ package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.state.State;
 import dev.reknit.cli.state.StatePaths;
-import dev.reknit.runtime.encoding.StateChanges.Change;
-import dev.reknit.runtime.encoding.StateNode;
-import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.encoding.compare.StateChanges.Change;
+import dev.reknit.runtime.encoding.compare.StateNode;
+import dev.reknit.runtime.encoding.compare.StateTree;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

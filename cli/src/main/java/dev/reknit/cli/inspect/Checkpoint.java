@@ -1,6 +1,6 @@
 package dev.reknit.cli.inspect;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.store.Snapshot;
 import java.time.Instant;
 import java.time.ZoneOffset;

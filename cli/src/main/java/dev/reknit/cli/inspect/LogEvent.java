@@ -1,9 +1,9 @@
 package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.state.State;
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.encoding.StateChanges;
-import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.durable.pack.Identity;
+import dev.reknit.runtime.encoding.compare.StateChanges;
+import dev.reknit.runtime.journal.records.UnitRecord;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

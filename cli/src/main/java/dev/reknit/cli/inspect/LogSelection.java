@@ -1,8 +1,8 @@
 package dev.reknit.cli.inspect;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.DirectoryItem;
-import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.state.State;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.workflow.internal.ArchiveReader;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.reknit.cli.location;
 
 import dev.reknit.cli.exit.CannotException;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.internal.Locations;
 import java.nio.file.Path;
 import java.util.function.Supplier;

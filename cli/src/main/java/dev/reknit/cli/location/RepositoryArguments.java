@@ -3,7 +3,7 @@ package dev.reknit.cli.location;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.Folder;

@@ -7,7 +7,7 @@ import dev.reknit.runtime.durable.StoreMXBean;
 import dev.reknit.runtime.internal.AttachTarget;
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.reliability.Lifetimes;
-import dev.reknit.workflow.internal.WorkflowsMXBean;
+import dev.reknit.workflow.internal.operator.WorkflowsMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.RuntimeMXBean;

@@ -1,7 +1,7 @@
 package dev.reknit.cli.render;
 
 import dev.reknit.console.Secrets;
-import dev.reknit.workflow.internal.RunReader.Detail;
+import dev.reknit.workflow.internal.store.RunReader.Detail;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.reknit.cli.repair;
 
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.LostObjects;
+import dev.reknit.runtime.durable.pack.Identity;
+import dev.reknit.runtime.durable.backup.LostObjects;
 import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;

@@ -2,8 +2,8 @@ package dev.reknit.cli.repair;
 
 import dev.reknit.cli.inspect.Findings;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.durable.BackupTarget;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.backup.BackupTarget;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.store.internal.StagedFolder;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package dev.reknit.cli.state;
 
-import dev.reknit.runtime.encoding.StateChanges;
-import dev.reknit.runtime.encoding.StateNode;
-import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.encoding.compare.StateChanges;
+import dev.reknit.runtime.encoding.compare.StateNode;
+import dev.reknit.runtime.encoding.compare.StateTree;
 import dev.reknit.runtime.view.Json;
 import java.util.ArrayList;
 import java.util.Collection;

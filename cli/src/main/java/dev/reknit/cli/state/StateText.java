@@ -1,6 +1,6 @@
 package dev.reknit.cli.state;
 
-import dev.reknit.runtime.encoding.StateNode;
+import dev.reknit.runtime.encoding.compare.StateNode;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package dev.reknit.cli.text;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.view.Json;
 import java.lang.Character.UnicodeScript;

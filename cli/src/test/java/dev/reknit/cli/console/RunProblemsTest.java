@@ -3,11 +3,12 @@ package dev.reknit.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.RunReader;
-import dev.reknit.workflow.internal.RunReader.Activity;
-import dev.reknit.workflow.internal.RunReader.Run;
-import dev.reknit.workflow.internal.RunReader.Summary;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.RunReader;
+import dev.reknit.workflow.internal.store.RunReader.Activity;
+import dev.reknit.workflow.internal.store.RunReader.Run;
+import dev.reknit.workflow.internal.store.RunReader.Summary;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,11 @@ class RunProblemsTest {
     private final long longAgo = now - Duration.ofHours(3).toMillis();
 
     private record Given(List<Summary> runs) implements RunReader {
+        @Override
+        public List<RunStore.Count> counts() {
+            return RunViews.count(RunViews.all(this));
+        }
+
         @Override
         public List<Run> list(String name, RunState state, String afterName, String afterKey, int limit) {
             return afterName.isEmpty() ? runs.stream().map(Summary::run).toList() : List.of();

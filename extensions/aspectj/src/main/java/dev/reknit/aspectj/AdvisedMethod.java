@@ -8,7 +8,7 @@ import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.MethodGuard;
 import dev.reknit.runtime.internal.SetupException;
-import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.runtime.journal.commands.WorkflowBody;
 import dev.reknit.runtime.state.CheckpointGate;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

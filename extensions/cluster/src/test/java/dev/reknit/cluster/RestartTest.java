@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.NoQuorumException;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.StoreBackups;
+import dev.reknit.runtime.durable.backup.StoreBackups;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import java.io.IOException;

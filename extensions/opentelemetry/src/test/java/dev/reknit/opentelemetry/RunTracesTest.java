@@ -15,7 +15,7 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.WorkflowVersion;
 import io.opentelemetry.api.baggage.Baggage;

@@ -1,7 +1,7 @@
 package dev.reknit.workflow;
 
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.Registration;
+import dev.reknit.workflow.internal.engine.Registration;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.workflow.internal.FailureCodec;
-import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.store.Hooks;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import feign.Feign;
 import feign.FeignException;

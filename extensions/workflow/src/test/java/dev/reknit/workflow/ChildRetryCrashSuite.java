@@ -2,7 +2,7 @@ package dev.reknit.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.store.Hooks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

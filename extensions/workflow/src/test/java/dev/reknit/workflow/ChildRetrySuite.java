@@ -4,8 +4,8 @@ import static dev.reknit.workflow.Family.HOUR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.workflow.internal.Operations;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.operator.Operations;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.testing.WorkflowHistories;
 import java.io.IOException;
 import java.io.UncheckedIOException;

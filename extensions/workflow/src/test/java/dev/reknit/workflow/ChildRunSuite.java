@@ -9,7 +9,7 @@ import dev.reknit.workflow.Family.Quote;
 import dev.reknit.workflow.Family.SoldOut;
 import dev.reknit.workflow.RunProgress.Activity;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import dev.reknit.workflow.testing.WorkflowHistories;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import dev.reknit.Key;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.operator.Operations;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;

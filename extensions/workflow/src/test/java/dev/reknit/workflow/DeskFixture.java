@@ -1,9 +1,9 @@
 package dev.reknit.workflow;
 
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.Operations;
-import dev.reknit.workflow.internal.Registration;
-import dev.reknit.workflow.internal.RunReader.Summary;
+import dev.reknit.workflow.internal.operator.Operations;
+import dev.reknit.workflow.internal.engine.Registration;
+import dev.reknit.workflow.internal.store.RunReader.Summary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.reknit.Key;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

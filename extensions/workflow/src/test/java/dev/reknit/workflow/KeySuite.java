@@ -8,7 +8,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.Key;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
-import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.store.Hooks;
 import dev.reknit.workflow.internal.StoredRun;
 import java.time.Duration;
 import java.util.List;

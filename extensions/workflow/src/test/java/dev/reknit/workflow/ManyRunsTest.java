@@ -6,7 +6,7 @@ import dev.reknit.Key;
 import dev.reknit.Workflow;
 import dev.reknit.launcher.ChildJvm;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

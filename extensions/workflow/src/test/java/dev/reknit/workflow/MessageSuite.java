@@ -3,9 +3,9 @@ package dev.reknit.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.workflow.internal.RunReader.Activity;
-import dev.reknit.workflow.internal.RunReader.Summary;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunReader.Activity;
+import dev.reknit.workflow.internal.store.RunReader.Summary;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import java.time.Duration;
 import java.time.Instant;

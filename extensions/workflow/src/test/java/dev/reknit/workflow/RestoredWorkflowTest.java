@@ -8,14 +8,15 @@ import dev.reknit.Workflow;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.StoreBackups;
-import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.durable.backup.StoreBackups;
+import dev.reknit.runtime.durable.backup.StoreRestore;
+import dev.reknit.runtime.durable.history.Moment;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.operator.Operations;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,7 +76,7 @@ class RestoredWorkflowTest extends FolderFixture {
         try (Folder folder = DiskFolder.open(root.resolve("data/store"))) {
             new StoreRestore(backups, backup.source(), null)
                     .replacing(true)
-                    .one(each -> each.toString().contains("Ledger"), StoreBackups.Moment.of(backup), folder);
+                    .one(each -> each.toString().contains("Ledger"), Moment.of(backup), folder);
         }
         assertPausedUntilResumed("data/store");
     }

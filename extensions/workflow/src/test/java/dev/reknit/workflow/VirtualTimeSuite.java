@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.event.Events;
 import dev.reknit.workflow.RunProgress.Activity;
-import dev.reknit.workflow.internal.Operations;
-import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.operator.Operations;
+import dev.reknit.workflow.internal.store.RunReader;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

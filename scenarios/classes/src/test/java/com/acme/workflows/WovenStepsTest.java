@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.runtime.journal.commands.WorkflowBody;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.scenarios.Way;

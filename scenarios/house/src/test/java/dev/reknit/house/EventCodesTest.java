@@ -15,7 +15,7 @@ import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.lock.LeaseEvent;
 import dev.reknit.runtime.redundancy.Aligned;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.RecordComponent;

@@ -132,7 +132,7 @@ class ReferenceTest {
             objects that calls have stored        | runtime.durable.changes.WatchList.MAX_ARGUMENTS
             bytes in those stored objects         | runtime.durable.changes.WatchList.MAX_ARGUMENT_BYTES
             elements of a watched                 | runtime.durable.changes.WatchList.MAX_ELEMENTS
-            references searched                   | runtime.state.touches.KeptParts.MAX_REFERENCES
+            references searched                   | runtime.state.KeptParts.MAX_REFERENCES
             seconds that shutdown waits           | runtime.durable.checkpoint.CallStillRunningException.WAIT_SECONDS
             waits for an outbox                   | runtime.durable.Delivery.LONGEST_WAIT_SECONDS
             """)

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.reknit.runtime.backup.BackupKind;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.durable.Backups;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.BackupFile;

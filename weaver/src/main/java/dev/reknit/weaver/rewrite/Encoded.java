@@ -5,7 +5,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Generates the calls that write a value of a type to a {@link dev.reknit.runtime.encoding.StateWriter}, and that read
+ * Generates the calls that write a value of a type to a {@link dev.reknit.runtime.encoding.types.StateWriter}, and that read
  * it back.
  */
 public final class Encoded {

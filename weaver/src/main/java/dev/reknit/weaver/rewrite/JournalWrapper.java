@@ -5,7 +5,7 @@ import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Generates the state tier of a journaled method. {@link dev.reknit.runtime.journal.JournalGate} shows the equivalent
+ * Generates the state tier of a journaled method. {@link dev.reknit.runtime.journal.commands.JournalGate} shows the equivalent
  * Java code.
  */
 final class JournalWrapper extends StateWrapper {

@@ -1,6 +1,6 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.runtime.journal.NewCollectors;
+import dev.reknit.runtime.journal.commands.NewCollectors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.types.ConstructorValues;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.FormerNames;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
-import dev.reknit.runtime.journal.Recorded;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.journal.commands.Recorded;
 import dev.reknit.runtime.state.ArgumentParts;
 import dev.reknit.runtime.state.ArrayLog;
 import dev.reknit.runtime.state.Births;

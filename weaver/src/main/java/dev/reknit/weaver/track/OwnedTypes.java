@@ -23,7 +23,7 @@ final class OwnedTypes {
     static final String TRACKED = "dev/reknit/runtime/state/Tracked";
 
     /** The interface of classes whose instances can be saved. */
-    static final String SAVEABLE = "dev/reknit/runtime/encoding/Saveable";
+    static final String SAVEABLE = "dev/reknit/runtime/encoding/types/Saveable";
 
     /** The maximum number of owned types. Instances of further types are copied instead of tracked. */
     private static final int LIMIT = 20_000;

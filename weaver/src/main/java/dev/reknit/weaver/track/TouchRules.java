@@ -44,8 +44,8 @@ final class TouchRules {
             java/util/logging/ java/lang/System java/util/regex/ java/time/ java/util/concurrent/locks/
             java/util/Comparator java/lang/CharSequence java/util/Objects java/nio/file/
             kotlin/jvm/internal/ scala/runtime/ com/google/common/base/Preconditions org/springframework/util/Assert
-            dev/reknit/runtime/state/ dev/reknit/runtime/journal/Recorded
-            dev/reknit/runtime/encoding/ConstructorValues
+            dev/reknit/runtime/state/ dev/reknit/runtime/journal/commands/Recorded
+            dev/reknit/runtime/encoding/types/ConstructorValues
             """);
 
     /** The methods of the {@code HARMLESS} classes that nevertheless write to an argument. */

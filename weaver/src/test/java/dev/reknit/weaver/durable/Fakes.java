@@ -52,14 +52,14 @@ public final class Fakes {
                     @Override
                     public String map(String name) {
                         return switch (name) {
-                            case "dev/reknit/runtime/journal/JournalGate" -> of("Gate");
-                            case "dev/reknit/runtime/journal/JournalGate$JournaledCall" -> of("Call");
-                            case "dev/reknit/runtime/journal/Recorded" -> of("Recorded");
+                            case "dev/reknit/runtime/journal/commands/JournalGate" -> of("Gate");
+                            case "dev/reknit/runtime/journal/commands/JournalGate$JournaledCall" -> of("Call");
+                            case "dev/reknit/runtime/journal/commands/Recorded" -> of("Recorded");
                             case "dev/reknit/runtime/durable/DurableGate" -> of("Durable");
-                            case "dev/reknit/runtime/encoding/Saveable",
+                            case "dev/reknit/runtime/encoding/types/Saveable",
                                     "dev/reknit/runtime/encoding/bytebuddy/MockAccess" -> of("Saved");
-                            case "dev/reknit/runtime/encoding/StateWriter" -> of("Writer");
-                            case "dev/reknit/runtime/encoding/StateReader" -> of("Reader");
+                            case "dev/reknit/runtime/encoding/types/StateWriter" -> of("Writer");
+                            case "dev/reknit/runtime/encoding/types/StateReader" -> of("Reader");
                             default -> name;
                         };
                     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class HelpersTest {
     private static final String DIARY = "dev/reknit/weaver/durable/Diary";
     private static final String DATES = "dev/reknit/weaver/durable/Dates";
-    private static final String RECORDED = "dev/reknit/runtime/journal/Recorded";
+    private static final String RECORDED = "dev/reknit/runtime/journal/commands/Recorded";
 
     private final ClassIndex index = ClassIndex.of(HelpersTest.class.getClassLoader());
     private final Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));

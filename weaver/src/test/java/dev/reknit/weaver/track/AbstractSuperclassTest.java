@@ -3,7 +3,7 @@ package dev.reknit.weaver.track;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,8 +1,8 @@
 package dev.reknit.jdbc.workflow;
 
 import dev.reknit.jdbc.sql.Sql;
-import dev.reknit.workflow.internal.RunStore;
-import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.ArrayList;
 import java.util.HashSet;

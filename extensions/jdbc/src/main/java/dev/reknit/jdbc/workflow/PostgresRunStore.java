@@ -12,7 +12,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.FencedException;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import java.io.IOException;

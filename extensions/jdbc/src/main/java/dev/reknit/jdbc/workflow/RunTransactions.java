@@ -13,7 +13,7 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.internal.TransactionFailures;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

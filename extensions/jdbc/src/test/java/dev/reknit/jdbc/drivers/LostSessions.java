@@ -21,7 +21,7 @@ import dev.reknit.samples.postgres.FaultProxy;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.Workflows;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.sql.Connection;

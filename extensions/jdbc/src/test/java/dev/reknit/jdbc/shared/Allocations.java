@@ -1,7 +1,7 @@
 package dev.reknit.jdbc.shared;
 
 import com.sun.management.ThreadMXBean;
-import dev.reknit.runtime.state.changes.PartOwners;
+import dev.reknit.runtime.state.PartOwners;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 

@@ -18,7 +18,7 @@ import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.Workflows;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

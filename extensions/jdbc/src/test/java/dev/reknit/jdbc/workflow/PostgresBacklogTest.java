@@ -11,7 +11,7 @@ import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.CollectorNode;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.UUID;

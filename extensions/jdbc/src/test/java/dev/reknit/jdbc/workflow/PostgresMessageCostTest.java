@@ -13,7 +13,7 @@ import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.MessageLoads;
 import dev.reknit.workflow.MessageLoads.Load;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.RunOwner;
 import java.io.FilterInputStream;

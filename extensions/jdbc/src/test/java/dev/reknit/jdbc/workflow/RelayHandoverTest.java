@@ -14,7 +14,7 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.Registration;
+import dev.reknit.workflow.internal.engine.Registration;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

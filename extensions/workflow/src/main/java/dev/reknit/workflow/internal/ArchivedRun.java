@@ -1,8 +1,9 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

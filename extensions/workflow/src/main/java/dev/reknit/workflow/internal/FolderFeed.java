@@ -1,7 +1,8 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.internal.RunShard.Letter;
-import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,9 +1,11 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.workflow.internal.RunReader.Query;
-import dev.reknit.workflow.internal.RunStore.Row;
-import dev.reknit.workflow.internal.RunStore.SlowStep;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.RunReader;
+import dev.reknit.workflow.internal.store.RunReader.Query;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Row;
+import dev.reknit.workflow.internal.store.RunStore.SlowStep;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

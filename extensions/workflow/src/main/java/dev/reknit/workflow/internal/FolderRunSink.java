@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.workflow.internal.store.RunStore;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -9,6 +9,8 @@ import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.internal.ArchivedRun.Line;
 import dev.reknit.workflow.internal.RunShard.Entry;
 import dev.reknit.workflow.internal.RunShard.Letter;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -35,8 +35,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The filter admits the classes that release 965233e2 could write. It is no security boundary, because the JDK's
  * collections call the methods of their elements.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class SerializedFailure {
+public final class SerializedFailure {
     private static final int MAX_BYTES = 512 << 10;
     private static final int MAX_DEPTH = 200;
     private static final Set<String> PLATFORM_MODULES = Set.of("java.base", "java.sql");
@@ -68,7 +70,7 @@ final class SerializedFailure {
     /** Replaces a value in the serialized stream by its bytes in Reknit's encoding. */
     private record Encoded(byte[] bytes) implements Serializable {}
 
-    static Throwable read(byte[] bytes, Values values) throws IOException {
+    public static Throwable read(byte[] bytes, Values values) throws IOException {
         try {
             DataInputStream header = new DataInputStream(new ByteArrayInputStream(bytes));
             List<Map.Entry<String, Long>> unversioned = new ArrayList<>();

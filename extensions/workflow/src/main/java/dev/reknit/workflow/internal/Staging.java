@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

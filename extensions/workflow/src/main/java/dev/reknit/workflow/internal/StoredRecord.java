@@ -1,7 +1,5 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.workflow.internal.values.Values;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -137,26 +135,5 @@ public record StoredRecord(
 
     private StoredRecord as(Kind otherKind, String otherName) {
         return new StoredRecord(index, position, otherKind, otherName, time, attempt, error, payload);
-    }
-
-    /** Gives the subpackages access to package-private classes that cannot move, because records contain their names. */
-    public static final class StoredClasses {
-        private StoredClasses() {}
-
-        public static IllegalArgumentException wrongArgument(String message) {
-            return new Misuse.Argument(message);
-        }
-
-        public static IllegalStateException wrongPlace(String message) {
-            return new Misuse.Place(message);
-        }
-
-        public static boolean isMisuse(Throwable failure) {
-            return failure instanceof Misuse;
-        }
-
-        public static Throwable readSerialized(byte[] bytes, Values values) throws IOException {
-            return SerializedFailure.read(bytes, values);
-        }
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.reknit.workflow.testing;
 
-import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.store.Hooks;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

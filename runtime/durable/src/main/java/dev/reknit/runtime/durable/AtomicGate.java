@@ -9,7 +9,7 @@ import dev.reknit.runtime.durable.commit.ReadSet;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.commit.UnitChanges;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.runtime.journal.commands.WorkflowBody;
 import dev.reknit.runtime.metrics.AtomicMeters;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.CopyRules;

@@ -9,7 +9,9 @@ import dev.reknit.runtime.backup.Predecessor;
 import dev.reknit.runtime.backup.RepositoryCache;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.durable.backup.KnownRepository;
+import dev.reknit.runtime.durable.backup.StoreBackups;
 import dev.reknit.runtime.durable.history.Archive;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.StoreCode;
@@ -165,7 +167,7 @@ public final class BackupSchedule {
      *
      * @throws IllegalArgumentException if a setting is not allowed
      */
-    static void validate(StoreSettings own) {
+    public static void validate(StoreSettings own) {
         StoreSettings settings = own.part(PART, WORDS);
         parseTarget(settings);
         retention(settings);
@@ -176,7 +178,7 @@ public final class BackupSchedule {
     }
 
     /** Throws if the repository has backups of a store at the location where a new one is about to be created. */
-    static void checkNew(StoreSettings own, String location) {
+    public static void checkNew(StoreSettings own, String location) {
         StoreSettings settings = own.part(PART, WORDS);
         BackupTarget target = parseTarget(settings);
         String prefix = "reknit.store." + own.name() + "." + PART + ".";

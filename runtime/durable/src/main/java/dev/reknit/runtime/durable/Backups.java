@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Stores;
 import java.time.InstantSource;

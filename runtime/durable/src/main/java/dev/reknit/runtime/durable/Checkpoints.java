@@ -9,6 +9,7 @@ import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.ObjectHome;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.durable.registry.KeyedObjects;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;

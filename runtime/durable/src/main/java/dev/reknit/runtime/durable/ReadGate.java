@@ -4,7 +4,7 @@ import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.durable.commit.EarlyReads;
 import dev.reknit.runtime.durable.context.MovableObject;
-import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.journal.commands.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.ReadLog;

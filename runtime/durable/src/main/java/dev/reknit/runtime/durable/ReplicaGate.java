@@ -9,7 +9,7 @@ import dev.reknit.runtime.durable.registry.SubclassKind;
 import dev.reknit.runtime.durable.replica.Replica;
 import dev.reknit.runtime.durable.replica.ReplicaMethod;
 import dev.reknit.runtime.durable.replica.ReplicaSet;
-import dev.reknit.runtime.journal.SameInputs;
+import dev.reknit.runtime.journal.commands.SameInputs;
 import dev.reknit.runtime.redundancy.ReplicaPool;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;

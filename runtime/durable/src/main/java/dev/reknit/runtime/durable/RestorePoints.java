@@ -2,10 +2,11 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.history.Moment;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.restore.LiveRestore;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;

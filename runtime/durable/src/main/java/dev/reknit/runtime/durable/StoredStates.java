@@ -3,13 +3,16 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.history.Moment;
 import dev.reknit.runtime.durable.history.ObjectHistory;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.history.PastState;
 import dev.reknit.runtime.durable.history.Timeline;
-import dev.reknit.runtime.encoding.GraphMerge;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.encoding.compare.StateTree;
+import dev.reknit.runtime.encoding.stored.GraphMerge;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
@@ -80,7 +83,7 @@ public final class StoredStates {
         this.time = time;
         this.timeline = only == null && position == Long.MAX_VALUE && time.equals(Instant.MAX)
                 ? Timeline.ofPresent(store)
-                : new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0, only);
+                : new Timeline(List.of(store), new Moment(time, position), Set.of(), 0, only);
         // If the moment reaches the end of the log, do not stop there: a damaged log may end before the newest file.
         boolean endsWithinLog = timeline.last() < store.durable();
         this.last = endsWithinLog ? timeline.last() : Math.min(position, BEFORE_UNDECIDED);

@@ -1,7 +1,7 @@
 /**
  * The binary encoding of an object graph. It names fields, can be read without the classes, and tolerates changes to
- * the classes. Start reading at {@link dev.reknit.runtime.encoding.StateWriter}. The weaver makes classes implement
- * {@link dev.reknit.runtime.encoding.Saveable}, so that they can be written.
+ * the classes. Start reading at {@link dev.reknit.runtime.encoding.types.StateWriter}. The weaver makes classes implement
+ * {@link dev.reknit.runtime.encoding.types.Saveable}, so that they can be written.
  *
  * <p>The code is in subpackages, each of which uses only those before it in this list. This package has further
  * classes, each of which belongs to one of the layers:

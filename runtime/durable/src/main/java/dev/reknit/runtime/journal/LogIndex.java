@@ -1,7 +1,10 @@
 package dev.reknit.runtime.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.UnitRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
@@ -249,7 +252,7 @@ public final class LogIndex implements RecordReader {
     }
 
     /** Drops the cached records of an object that was recovered. */
-    void recovered(LoggedObject object) {
+    public void recovered(LoggedObject object) {
         records.forget(object);
     }
 
@@ -396,7 +399,7 @@ public final class LogIndex implements RecordReader {
     /**
      * Returns whether the application has shut down cleanly after a position, so that no earlier call was cut short.
      */
-    boolean hasEndedWellAfter(long position) {
+    public boolean hasEndedWellAfter(long position) {
         return lastCleanShutdown > position;
     }
 

@@ -2,6 +2,8 @@ package dev.reknit.runtime.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.LoggedPart;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.RecordReader;
 import java.nio.ByteBuffer;
@@ -83,7 +85,7 @@ public final class LoggedObject {
         addPosition(position);
     }
 
-    synchronized void called(long position) {
+    public synchronized void called(long position) {
         calls++;
         addPosition(position);
     }

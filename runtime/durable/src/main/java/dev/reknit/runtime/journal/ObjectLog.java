@@ -1,7 +1,13 @@
 package dev.reknit.runtime.journal;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.types.ClassTable;
+import dev.reknit.runtime.journal.commands.Journal;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.Declaration;
+import dev.reknit.runtime.journal.records.JournaledMethod;
+import dev.reknit.runtime.journal.records.LoggedPart;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.RecordWriter;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
@@ -67,7 +73,7 @@ public final class ObjectLog {
     /** Whether the store has failed, and is configured to let the object continue in memory. */
     private boolean inMemoryOnly;
 
-    ObjectLog(@Nullable Store store, LogIndex index, String name, @Nullable String key) {
+    public ObjectLog(@Nullable Store store, LogIndex index, String name, @Nullable String key) {
         this.store = store;
         this.maxRecordBytes = store == null ? 0 : store.maxRecordBytes();
         this.index = index;
@@ -78,13 +84,13 @@ public final class ObjectLog {
     // ---- accepting and rejecting calls
 
     /** Continues from a recovered state; {@code records} is null if the store has no log record of the object. */
-    void resume(long knownNumber, @Nullable LoggedObject records, long knownHash) {
+    public void resume(long knownNumber, @Nullable LoggedObject records, long knownHash) {
         number = knownNumber != 0 ? knownNumber : index.numberOf(name, key);
         indexed = records;
         hash = knownHash;
     }
 
-    void open() {
+    public void open() {
         closedReason = null;
     }
 
@@ -93,7 +99,7 @@ public final class ObjectLog {
         closedReason = why;
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closedReason != null;
     }
 
@@ -165,7 +171,7 @@ public final class ObjectLog {
         needsMethodDeclaration = true;
     }
 
-    void declare(Declaration declaration, byte[] classes) {
+    public void declare(Declaration declaration, byte[] classes) {
         long unused = append(
                 RecordType.DECLARATION,
                 to -> {
@@ -186,7 +192,7 @@ public final class ObjectLog {
     }
 
     /** Returns whether the next command must declare its methods and classes again, and clears the flag. */
-    boolean takeNeedsMethodDeclaration() {
+    public boolean takeNeedsMethodDeclaration() {
         boolean was = needsMethodDeclaration;
         needsMethodDeclaration = false;
         return was;
@@ -242,7 +248,7 @@ public final class ObjectLog {
     }
 
     /** Appends a record and indexes it, without waiting until it is durable. Returns its position. */
-    long append(int type, RecordWriter record, LongConsumer addToIndex) {
+    public long append(int type, RecordWriter record, LongConsumer addToIndex) {
         beginAppend();
         try {
             long position = store().append(type, record, Durability.ASYNC);
@@ -338,7 +344,7 @@ public final class ObjectLog {
         return hash;
     }
 
-    void hash(long now) {
+    public void hash(long now) {
         hash = now;
     }
 
@@ -347,11 +353,11 @@ public final class ObjectLog {
         return maxRecordBytes;
     }
 
-    LoggedObject logged() {
+    public LoggedObject logged() {
         return Objects.requireNonNull(indexed);
     }
 
-    Store store() {
+    public Store store() {
         return Objects.requireNonNull(store);
     }
 

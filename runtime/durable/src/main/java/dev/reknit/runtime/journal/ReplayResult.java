@@ -8,5 +8,5 @@ package dev.reknit.runtime.journal;
  * @hidden Internal; not part of the API.
  */
 public record ReplayResult(long entries, long diverged) {
-    static final ReplayResult NONE = new ReplayResult(0, 0);
+    public static final ReplayResult NONE = new ReplayResult(0, 0);
 }

@@ -1,8 +1,10 @@
 package dev.reknit.runtime.journal;
 
-import dev.reknit.runtime.encoding.CallEncoding;
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
+import dev.reknit.runtime.encoding.types.ClassTable;
+import dev.reknit.runtime.encoding.write.CallEncoding;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
+import dev.reknit.runtime.journal.records.JournaledMethod;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

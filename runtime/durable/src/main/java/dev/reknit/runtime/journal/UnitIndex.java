@@ -1,7 +1,8 @@
 package dev.reknit.runtime.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.runtime.journal.UnitRecord.Kind;
+import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.records.UnitRecord.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

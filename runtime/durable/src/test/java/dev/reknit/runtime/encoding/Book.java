@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

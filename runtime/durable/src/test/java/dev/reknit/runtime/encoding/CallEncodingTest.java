@@ -2,6 +2,12 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.read.CallDecoding;
+import dev.reknit.runtime.encoding.read.CallShape;
+import dev.reknit.runtime.encoding.types.ClassTable;
+import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.CallEncoding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

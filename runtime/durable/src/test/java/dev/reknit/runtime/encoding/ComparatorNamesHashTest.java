@@ -2,6 +2,11 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.compare.StateHash;
+import dev.reknit.runtime.encoding.read.FieldNotes;
+import dev.reknit.runtime.encoding.types.ConstructorValues;
+import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.encoding.types.ElementTypes;
 import dev.reknit.runtime.encoding.types.ResolvedType;
+import dev.reknit.runtime.encoding.types.Settling;
 import dev.reknit.runtime.encoding.types.Variable;
 import java.lang.reflect.Field;
 import java.util.ArrayList;

@@ -3,6 +3,9 @@ package dev.reknit.runtime.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.encoding.compare.StateTree;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
 import dev.reknit.runtime.state.collections.TrackedLinkedHashMap;

@@ -5,7 +5,14 @@ import static java.time.Month.MAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.runtime.encoding.compare.StateHash;
+import dev.reknit.runtime.encoding.read.FieldNotes;
+import dev.reknit.runtime.encoding.read.GraphDecoding;
 import dev.reknit.runtime.encoding.read.LiveParts;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

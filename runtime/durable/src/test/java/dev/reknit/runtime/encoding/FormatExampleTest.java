@@ -2,6 +2,11 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.stored.RecordSink;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,9 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
+
 /**
  * A mutable key whose hash code and order depend on a field that is read late. Written as the weaver would write it.
  */

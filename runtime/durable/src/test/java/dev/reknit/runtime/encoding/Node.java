@@ -1,5 +1,8 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import org.jspecify.annotations.Nullable;
 
 /** An object that may be part of a long chain, as the weaver would write it. */

@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.Marked;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.math.BigInteger;
 import java.time.LocalDateTime;
 import java.time.Year;

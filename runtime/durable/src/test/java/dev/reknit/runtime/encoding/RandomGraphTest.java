@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.encoding.types.ClassTable;
+import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.CallEncoding;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;

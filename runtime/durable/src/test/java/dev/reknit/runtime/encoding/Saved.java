@@ -1,5 +1,12 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.compare.StateTree;
+import dev.reknit.runtime.encoding.read.GraphDecoding;
+import dev.reknit.runtime.encoding.stored.GraphMerge;
+import dev.reknit.runtime.encoding.stored.RecordSink;
+import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

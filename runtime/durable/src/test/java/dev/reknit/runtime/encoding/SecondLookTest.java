@@ -2,6 +2,10 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.stored.RecordSink;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
+import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.encoding.write.SecondLook;
 import dev.reknit.runtime.state.collections.TrackedHashMap;
 import dev.reknit.runtime.state.collections.TrackedHashSet;
 import java.util.ArrayList;

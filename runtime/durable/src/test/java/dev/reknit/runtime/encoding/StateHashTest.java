@@ -2,6 +2,9 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.compare.StateHash;
+import dev.reknit.runtime.encoding.read.FieldNotes;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,6 +2,9 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.encoding.read.GraphDecoding;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

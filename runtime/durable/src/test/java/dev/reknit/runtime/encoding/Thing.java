@@ -1,5 +1,8 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.FormerNames;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Old and new versions of one class, as the weaver would write them. The new versions read what the old one writes. */

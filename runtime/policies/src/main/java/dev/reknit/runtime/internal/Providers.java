@@ -44,7 +44,7 @@ public final class Providers<S> implements Iterator<Provider<S>> {
                         "dev.reknit.micrometer.SnapshotCarrier",
                         "dev.reknit.opentelemetry.TelemetryCarrier",
                         "dev.reknit.spring.RequestContextCarrier");
-            case "CopyAudit", "JournalPruner" -> List.of("dev.reknit.runtime.durable.DurableCopyAudit");
+            case "CopyAudit", "JournalPruner" -> List.of("dev.reknit.runtime.durable.backup.DurableCopyAudit");
             case "Coroutines" -> List.of("dev.reknit.kotlin.KotlinCoroutines");
             case "DeferredResult" ->
                 List.of("dev.reknit.reactor.ReactorResults", "dev.reknit.async.internal.AsyncResults");

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.births.CarriedObjects;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -22,7 +22,7 @@ public interface ChangedObjects {
     /**
      * Reports the change of one key whose hash code or order may change, such as an entity.
      *
-     * @param key a {@link dev.reknit.runtime.state.keys.ChangedKey}
+     * @param key a {@link dev.reknit.runtime.state.ChangedKey}
      */
     default void changedMutableKey(Object collection, Object key) {
         changed(collection);

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.touches.Touch;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -10,7 +10,6 @@ import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.fields.FieldRole;
-import dev.reknit.runtime.state.keys.KeyedTable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
@@ -9,7 +8,6 @@ import dev.reknit.runtime.state.copy.CaptureLayouts;
 import dev.reknit.runtime.state.copy.Declarations;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
-import dev.reknit.runtime.state.touches.Wrappers;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;

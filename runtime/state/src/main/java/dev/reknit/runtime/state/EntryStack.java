@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.keys.TableChanges;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;

@@ -7,7 +7,6 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.UndoPoint;
 import dev.reknit.runtime.state.codecs.MutableState;
-import dev.reknit.runtime.state.locks.AtomicThreads;
 import dev.reknit.runtime.time.Clock;
 import java.lang.ref.Reference;
 import java.util.ArrayList;

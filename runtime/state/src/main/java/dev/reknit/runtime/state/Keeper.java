@@ -1,7 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.changes.Orphans;
-import dev.reknit.runtime.state.changes.Sharers;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;

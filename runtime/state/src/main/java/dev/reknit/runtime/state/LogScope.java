@@ -5,7 +5,6 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.reserve.HeapReserve;
-import dev.reknit.runtime.state.touches.Touch;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collections;

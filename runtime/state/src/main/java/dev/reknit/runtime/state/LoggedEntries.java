@@ -2,7 +2,6 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
-import dev.reknit.runtime.state.touches.TouchUndo;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.IdentityHashMap;

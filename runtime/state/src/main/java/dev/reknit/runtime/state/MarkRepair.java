@@ -1,7 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.changes.Sharers;
-import dev.reknit.runtime.state.touches.Touch;
 
 /**
  * Repairs the mark of a part after reflection has overwritten it, as a mapper does that copies all fields of one object

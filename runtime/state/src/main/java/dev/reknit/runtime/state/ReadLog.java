@@ -1,11 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.state.changes.PartOwners;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
-import dev.reknit.runtime.state.locks.LockWait;
-import dev.reknit.runtime.state.touches.HeldCollections;
-import dev.reknit.runtime.state.touches.Wrappers;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.keys.TableChange;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

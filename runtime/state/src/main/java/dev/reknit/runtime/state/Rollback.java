@@ -6,8 +6,6 @@ import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.PathSearch;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.copy.Unsaved;
-import dev.reknit.runtime.state.keys.TableChanges;
-import dev.reknit.runtime.state.touches.Touch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;

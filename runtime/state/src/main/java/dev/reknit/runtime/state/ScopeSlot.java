@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.locks.AtomicThreads;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;

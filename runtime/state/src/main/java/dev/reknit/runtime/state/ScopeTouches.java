@@ -1,11 +1,7 @@
 package dev.reknit.runtime.state;
 
-import dev.reknit.runtime.state.changes.UnlockedUse;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.Saved;
-import dev.reknit.runtime.state.touches.Touch;
-import dev.reknit.runtime.state.touches.TouchUndo;
-import dev.reknit.runtime.state.touches.Wrappers;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;

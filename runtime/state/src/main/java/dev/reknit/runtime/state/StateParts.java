@@ -2,9 +2,6 @@ package dev.reknit.runtime.state;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.reknit.runtime.state.changes.PartOwners;
-import dev.reknit.runtime.state.changes.UnlockedUse;
-import dev.reknit.runtime.state.touches.PartWalk;
 import java.lang.ref.WeakReference;
 import java.util.IdentityHashMap;
 import java.util.List;

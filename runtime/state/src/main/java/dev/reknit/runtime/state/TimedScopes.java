@@ -5,7 +5,6 @@ import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.copy.PathSearch;
-import dev.reknit.runtime.state.touches.TouchUndo;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.util.Arrays;

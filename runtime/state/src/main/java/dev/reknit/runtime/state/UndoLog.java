@@ -5,7 +5,6 @@ import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.threads.ThreadWrites;
-import dev.reknit.runtime.state.touches.Touch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

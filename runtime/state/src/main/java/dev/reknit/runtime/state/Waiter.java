@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.CheckpointDeadlockException;
-import dev.reknit.runtime.state.locks.LockOwner;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

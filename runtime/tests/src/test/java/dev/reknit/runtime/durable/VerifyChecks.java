@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.durable.backup.LostObjects;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.store;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.encoding.RecordSink;
-import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.LoggedPart;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.encoding.stored.RecordSink;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.LoggedPart;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.util.List;

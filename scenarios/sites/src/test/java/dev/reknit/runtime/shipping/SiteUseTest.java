@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;

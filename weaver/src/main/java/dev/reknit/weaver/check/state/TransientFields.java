@@ -1,6 +1,6 @@
 package dev.reknit.weaver.check.state;
 
-import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.Problems;

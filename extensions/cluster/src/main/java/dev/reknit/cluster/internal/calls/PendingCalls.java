@@ -9,7 +9,7 @@ import dev.reknit.cluster.internal.protocol.Messages;
 import dev.reknit.cluster.internal.protocol.Wire;
 import dev.reknit.cluster.internal.state.ObjectState;
 import dev.reknit.cluster.internal.state.StateListener;
-import dev.reknit.runtime.journal.OrderedCalls;
+import dev.reknit.runtime.journal.commands.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.SharedStore.Member;

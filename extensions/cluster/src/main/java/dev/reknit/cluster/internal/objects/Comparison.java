@@ -17,7 +17,7 @@ import dev.reknit.cluster.internal.rpc.RequestException;
 import dev.reknit.cluster.internal.state.ObjectState;
 import dev.reknit.cluster.internal.state.ReplicatedState;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
-import dev.reknit.runtime.encoding.StateHash;
+import dev.reknit.runtime.encoding.compare.StateHash;
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.DataInputStream;
 import java.io.DataOutput;

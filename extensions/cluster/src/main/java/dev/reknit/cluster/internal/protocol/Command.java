@@ -1,6 +1,6 @@
 package dev.reknit.cluster.internal.protocol;
 
-import dev.reknit.runtime.journal.OrderedCalls;
+import dev.reknit.runtime.journal.commands.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.DataInputStream;

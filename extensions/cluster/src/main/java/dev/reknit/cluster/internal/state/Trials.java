@@ -4,7 +4,7 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.cluster.internal.protocol.Command;
 import dev.reknit.cluster.internal.protocol.RecordedOutcome;
 import dev.reknit.cluster.internal.protocol.Wire;
-import dev.reknit.runtime.journal.OrderedCalls;
+import dev.reknit.runtime.journal.commands.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;

@@ -3,7 +3,7 @@ package dev.reknit.spring.internal.advice;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.store.Hooks;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.workflow.RunProgress;
 import dev.reknit.workflow.RunProgress.Activity;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;

@@ -2,9 +2,9 @@ package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.FencedException;
-import dev.reknit.workflow.internal.RunStore;
-import dev.reknit.workflow.internal.RunStore.Address;
-import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Address;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.WorkflowVersion;

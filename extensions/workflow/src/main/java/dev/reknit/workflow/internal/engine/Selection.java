@@ -3,11 +3,11 @@ package dev.reknit.workflow.internal.engine;
 import dev.reknit.workflow.RunSelection;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
-import dev.reknit.workflow.internal.Operations;
-import dev.reknit.workflow.internal.RunReader.Query;
-import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
-import dev.reknit.workflow.internal.WorkflowsMXBean.Action;
+import dev.reknit.workflow.internal.Misuse;
+import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.operator.WorkflowsMXBean.Action;
+import dev.reknit.workflow.internal.store.RunReader.Query;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +22,7 @@ public record Selection(
     @Override
     public RunSelection named(String workflow) {
         if (workflow.isEmpty()) {
-            throw StoredClasses.wrongArgument("The name of the workflow is empty. Omit named() to select all");
+            throw Misuse.wrongArgument("The name of the workflow is empty. Omit named() to select all");
         }
         return new Selection(engines, workflow, state, keyPart, since);
     }
@@ -49,7 +49,7 @@ public record Selection(
     @Override
     public List<WorkflowRun> list(int limit) {
         if (limit < 0) {
-            throw StoredClasses.wrongArgument("The limit is " + limit + ". Pass 0 or more");
+            throw Misuse.wrongArgument("The limit is " + limit + ". Pass 0 or more");
         }
         Query query = query(/* newestFirst= */ true);
         return engines.stream()

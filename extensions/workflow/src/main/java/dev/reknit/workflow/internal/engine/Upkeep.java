@@ -1,9 +1,9 @@
 package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.RunStore;
-import dev.reknit.workflow.internal.RunStore.Count;
-import dev.reknit.workflow.internal.RunStore.SlowStep;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Count;
+import dev.reknit.workflow.internal.store.RunStore.SlowStep;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.ChildRetention;
 import dev.reknit.workflow.internal.history.RetainedChildren;

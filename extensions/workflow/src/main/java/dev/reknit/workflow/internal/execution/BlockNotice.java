@@ -3,7 +3,7 @@ package dev.reknit.workflow.internal.execution;
 import dev.reknit.runtime.event.Notice;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.internal.operator.Remedies;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Values;

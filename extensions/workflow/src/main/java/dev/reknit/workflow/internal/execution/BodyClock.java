@@ -1,7 +1,7 @@
 package dev.reknit.workflow.internal.execution;
 
-import dev.reknit.runtime.journal.WorkflowBody;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.runtime.journal.commands.WorkflowBody;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.history.Replay;

@@ -1,7 +1,7 @@
 package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.ChildRuns.Child;
 import dev.reknit.workflow.internal.history.RetainedChildren;

@@ -7,16 +7,16 @@ import dev.reknit.workflow.ChildRun;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowException;
 import dev.reknit.workflow.Workflows;
-import dev.reknit.workflow.internal.RunReader;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.Misuse;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
-import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.RunReader;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.values.Failures;
 import dev.reknit.workflow.internal.values.Fingerprint;
 import dev.reknit.workflow.internal.values.TraceContexts;
@@ -168,7 +168,7 @@ public final class ChildRuns {
     public <C extends ChildRun<?>> Optional<C> awaitFirst(Collection<C> given, Duration timeout) {
         List<C> children = List.copyOf(given);
         if (children.isEmpty()) {
-            throw StoredClasses.wrongArgument("Workflows.awaitFirst has no child to wait for. Pass at least one");
+            throw Misuse.wrongArgument("Workflows.awaitFirst has no child to wait for. Pass at least one");
         }
         Optional<C> first = firstEnded(children);
         if (first.isEmpty()) {
@@ -193,7 +193,7 @@ public final class ChildRuns {
         if (run instanceof Child<?> child && child.parent() == Execution.current()) {
             return child;
         }
-        throw StoredClasses.wrongPlace("The child " + run.key()
+        throw Misuse.wrongPlace("The child " + run.key()
                 + " is awaited outside of the body that has started it. Await it there, between steps");
     }
 

@@ -1,7 +1,7 @@
 package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.RefusedCallException;
-import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
+import dev.reknit.workflow.internal.Misuse;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.values.Failures;
 import java.util.ArrayList;
@@ -30,13 +30,13 @@ public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments)
             execution.setDeferred(outer);
         }
         if (calls.size() != 1 || !calls.get(0).isUnchangedResult(result)) {
-            throw StoredClasses.wrongArgument(
+            throw Misuse.wrongArgument(
                     "Workflows." + method
                             + " needs one call of a woven @Workflow method. Pass just that call, on a real receiver, and do not use its result");
         }
         DeferredCall call = calls.get(0);
         if (call.served.owner != execution.engine) {
-            throw StoredClasses.wrongArgument("Workflows." + method + " cannot call " + call.served.operation.name()
+            throw Misuse.wrongArgument("Workflows." + method + " cannot call " + call.served.operation.name()
                     + ", which has another store. Use Workflows.start in a step");
         }
         return call;
@@ -68,7 +68,7 @@ public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments)
         try {
             return served.operation.key(arguments);
         } catch (IllegalArgumentException invalid) {
-            if (!StoredClasses.isMisuse(invalid)) {
+            if (!(invalid instanceof Misuse)) {
                 throw invalid;
             }
             throw caller.blockAsMisfit("it calls " + served.operation.name() + " with an invalid key", invalid);

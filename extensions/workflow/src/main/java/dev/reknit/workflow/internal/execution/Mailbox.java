@@ -1,9 +1,9 @@
 package dev.reknit.workflow.internal.execution;
 
-import dev.reknit.workflow.internal.RunStore.Address;
-import dev.reknit.workflow.internal.RunStore.Feed;
-import dev.reknit.workflow.internal.RunStore.Inbox;
-import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.store.RunStore.Address;
+import dev.reknit.workflow.internal.store.RunStore.Feed;
+import dev.reknit.workflow.internal.store.RunStore.Inbox;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.HashMap;
 import java.util.HashSet;

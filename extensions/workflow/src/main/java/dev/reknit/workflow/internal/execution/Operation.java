@@ -13,7 +13,7 @@ import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.RunTracing;
 import dev.reknit.runtime.config.Durations;
-import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
+import dev.reknit.workflow.internal.Misuse;
 import dev.reknit.workflow.internal.values.Values;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -171,7 +171,7 @@ public final class Operation {
         if (key instanceof String || key instanceof Number || key instanceof UUID || key instanceof Character) {
             return key.toString();
         }
-        throw StoredClasses.wrongArgument("The @Key of " + workflow + " is "
+        throw Misuse.wrongArgument("The @Key of " + workflow + " is "
                 + (key == null ? "null" : "a " + key.getClass().getName())
                 + ". Pass a string, a number, a UUID or an enum constant");
     }

@@ -4,7 +4,7 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.internal.history.PatchMarks;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.store.RunReason;

@@ -2,7 +2,7 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 
 /**
  * Blocks a run that may be crashing its processes, or that is resumed so often that its replays are too costly. Each

@@ -6,7 +6,7 @@ import dev.reknit.workflow.internal.FencedException;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.internal.execution.Execution.Outcome;
 import dev.reknit.workflow.internal.execution.Execution.Undo;
 import dev.reknit.workflow.internal.history.BlockedStep;

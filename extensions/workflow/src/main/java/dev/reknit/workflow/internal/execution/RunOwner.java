@@ -2,7 +2,7 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.concurrent.Semaphore;

@@ -9,17 +9,17 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.workflow.internal.Hooks;
-import dev.reknit.workflow.internal.RunStore;
-import dev.reknit.workflow.internal.RunStore.AtomicStep;
+import dev.reknit.workflow.internal.Misuse;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
-import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.CommitFailures;
+import dev.reknit.workflow.internal.store.Hooks;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.AtomicStep;
 import dev.reknit.workflow.internal.values.ArgumentChanges;
 import dev.reknit.workflow.internal.values.FailureReport;
 import dev.reknit.workflow.internal.values.Failures;
@@ -157,7 +157,7 @@ public final class StepCall implements DurableAttempts {
     public static String currentKey() {
         StepCall step = CURRENT.get();
         if (step == null) {
-            throw StoredClasses.wrongPlace(
+            throw Misuse.wrongPlace(
                     "Workflows.stepKey() is called outside of a run's step. Call it in a @Step method that a @Workflow calls");
         }
         return step.execution.run.id() + "-" + Math.abs(step.position);

@@ -2,9 +2,9 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.internal.TransactionFailures.Origin;
 import dev.reknit.runtime.internal.TransactionFailures.Reason;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.internal.store.CommitFailures;
 import java.util.HashMap;
 import java.util.List;

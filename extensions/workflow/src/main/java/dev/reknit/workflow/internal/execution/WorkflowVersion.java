@@ -1,6 +1,6 @@
 package dev.reknit.workflow.internal.execution;
 
-import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.runtime.journal.commands.WorkflowBody;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;

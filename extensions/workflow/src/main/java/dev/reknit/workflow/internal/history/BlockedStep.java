@@ -1,6 +1,6 @@
 package dev.reknit.workflow.internal.history;
 
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.store.RunReason;

@@ -1,11 +1,11 @@
 package dev.reknit.workflow.internal.history;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.workflow.internal.RunStore;
-import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -5,13 +5,13 @@ import static dev.reknit.workflow.internal.operator.RunViews.refusal;
 import dev.reknit.runtime.Environment;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.RunReader.Pending;
-import dev.reknit.workflow.internal.RunStore;
-import dev.reknit.workflow.internal.RunStore.Address;
-import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.store.RunReader.Pending;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Address;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.history.WaitRecords;
@@ -22,7 +22,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists, sends and discards messages for an operator. Thread-safe. */
+/**
+ * Lists, sends and discards messages for an operator. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public record MessageRepairs(RunStore store) {
     public List<Pending> pending(String name, String key, boolean withPayloads) {
         return RecordedValues.of(unread(name, key, store.find(name, key))

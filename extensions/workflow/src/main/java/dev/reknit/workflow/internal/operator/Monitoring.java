@@ -4,9 +4,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.metrics.MeterType;
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.Operations;
-import dev.reknit.workflow.internal.RunStore;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +16,11 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
-/** The meters and the MXBean of one store's runs. Meters read the counts of the latest refresh. */
+/**
+ * The meters and the MXBean of one store's runs. Meters read the counts of the latest refresh.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Monitoring {
     private static final MeterType RUNS = new MeterType(
             "ft.workflow.runs",

@@ -1,9 +1,9 @@
 package dev.reknit.workflow.internal.operator;
 
-import dev.reknit.workflow.internal.RunReader.Pending;
-import dev.reknit.workflow.internal.RunReader.Recorded;
-import dev.reknit.workflow.internal.RunStore.Address;
-import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.store.RunReader.Pending;
+import dev.reknit.workflow.internal.store.RunReader.Recorded;
+import dev.reknit.workflow.internal.store.RunStore.Address;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ParentLink;
@@ -14,7 +14,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Extracts the application's values from records and messages, still encoded. */
+/**
+ * Extracts the application's values from records and messages, still encoded.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class RecordedValues {
     /** The name of the record of {@code Workflows.continueWith}. */
     public static final String CONTINUATION = "continuation";

@@ -2,7 +2,7 @@ package dev.reknit.workflow.internal.operator;
 
 import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.RunReader.Remedy;
+import dev.reknit.workflow.internal.store.RunReader.Remedy;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.history.BlockedStep;
@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Determines the commands that apply to a run, from its reason and its records alone. The log, {@code reknit runs} and
  * the console all show this answer. The first command lets the run continue, and repeats no step that has returned;
  * those that give the run up come last.
+ *
+ * @hidden Internal; not part of the API.
  */
 public record Remedies(String name, String key, RunReason reason, List<StoredRecord> history) {
     /** Stands for the result in a command. The command line rejects it, so that it is never recorded by mistake. */

@@ -1,17 +1,17 @@
 package dev.reknit.workflow.internal.operator;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.RunReader;
-import dev.reknit.workflow.internal.RunReader.Activity;
-import dev.reknit.workflow.internal.RunReader.Awaited;
-import dev.reknit.workflow.internal.RunReader.Detail;
-import dev.reknit.workflow.internal.RunReader.Entry;
-import dev.reknit.workflow.internal.RunReader.Query;
-import dev.reknit.workflow.internal.RunReader.Run;
-import dev.reknit.workflow.internal.RunReader.Summary;
-import dev.reknit.workflow.internal.RunStore.Count;
-import dev.reknit.workflow.internal.RunStore.Row;
-import dev.reknit.workflow.internal.RunStore.SlowStep;
+import dev.reknit.workflow.internal.store.RunReader;
+import dev.reknit.workflow.internal.store.RunReader.Activity;
+import dev.reknit.workflow.internal.store.RunReader.Awaited;
+import dev.reknit.workflow.internal.store.RunReader.Detail;
+import dev.reknit.workflow.internal.store.RunReader.Entry;
+import dev.reknit.workflow.internal.store.RunReader.Query;
+import dev.reknit.workflow.internal.store.RunReader.Run;
+import dev.reknit.workflow.internal.store.RunReader.Summary;
+import dev.reknit.workflow.internal.store.RunStore.Count;
+import dev.reknit.workflow.internal.store.RunStore.Row;
+import dev.reknit.workflow.internal.store.RunStore.SlowStep;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
@@ -29,7 +29,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts stored runs and records into the types of {@link RunReader}. */
+/**
+ * Converts stored runs and records into the types of {@link RunReader}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class RunViews {
     private static final int PAGE = 10_000;
     private static final String ENCRYPTED = "(encrypted; pass --key-file or --key-variable)";

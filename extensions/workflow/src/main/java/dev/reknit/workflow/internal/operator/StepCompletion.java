@@ -5,10 +5,10 @@ import static dev.reknit.workflow.internal.operator.RunViews.refusal;
 import dev.reknit.runtime.Environment;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.FencedException;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.store.RunReason;
@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The type is checked twice: here against the code that has blocked the run, and by the replay against the code that
  * uses the result. If the replay rejects it, the run is blocked again, and a further completion replaces the result.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class StepCompletion {
     private final RunStore store;

@@ -4,11 +4,14 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.workflow.internal.Hooks;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the transaction of the current thread, binds its environment, and rethrows its exceptions. */
+/**
+ * Reads the transaction of the current thread, binds its environment, and rethrows its exceptions.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class CallingThread {
     private CallingThread() {}
 

@@ -13,7 +13,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Classifies the failures of an atomic step: a failure is either the step's outcome, or makes its run wait. */
+/**
+ * Classifies the failures of an atomic step: a failure is either the step's outcome, or makes its run wait.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class CommitFailures {
     /**
      * The SQL state with which PostgreSQL rejects any statement that follows a failed statement in the same

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The text of an active run may also contain <em>marks</em>, each of which lists the patches of one owner.
+ *
+ * @hidden Internal; not part of the API.
  */
 public record RunReason(String text) {
     /** Makes a run skip its pending retry delay. */

@@ -2,8 +2,8 @@ package dev.reknit.workflow.internal.values;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;

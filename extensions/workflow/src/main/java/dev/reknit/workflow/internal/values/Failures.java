@@ -1,7 +1,7 @@
 package dev.reknit.workflow.internal.values;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
+import dev.reknit.workflow.internal.SerializedFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
@@ -41,7 +41,7 @@ public final class Failures {
             byte[] serialized = FailureReport.serialized(parts);
             return serialized == null
                     ? LegacyFailures.rebuild(parts, values)
-                    : StoredClasses.readSerialized(serialized, values);
+                    : SerializedFailure.read(serialized, values);
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError changed) {
             throw new UncheckedIOException(changed.toString(), new IOException(changed));
         }

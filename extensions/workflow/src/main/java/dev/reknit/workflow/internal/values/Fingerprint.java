@@ -2,9 +2,9 @@ package dev.reknit.workflow.internal.values;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.StateCodec;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.types.ArraySerializer;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.workflow.internal.StoredRecord;

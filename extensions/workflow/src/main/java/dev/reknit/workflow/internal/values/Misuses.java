@@ -2,7 +2,7 @@ package dev.reknit.workflow.internal.values;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.StateCaptureException;
-import dev.reknit.workflow.internal.StoredRecord.StoredClasses;
+import dev.reknit.workflow.internal.Misuse;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -26,7 +26,7 @@ public final class Misuses {
     }
 
     public static boolean is(Throwable failure) {
-        return StoredClasses.isMisuse(failure)
+        return failure instanceof Misuse
                 || failure instanceof RefusedCallException
                 || failure instanceof StateCaptureException;
     }
@@ -36,7 +36,7 @@ public final class Misuses {
         try {
             return coding.get();
         } catch (IllegalArgumentException unsupported) {
-            throw (IllegalArgumentException) StoredClasses.wrongArgument(String.valueOf(unsupported.getMessage()))
+            throw (IllegalArgumentException) Misuse.wrongArgument(String.valueOf(unsupported.getMessage()))
                     .initCause(unsupported);
         }
     }
@@ -54,7 +54,7 @@ public final class Misuses {
 
     public static String checkedMessageName(String name) {
         if (isInvalidName(name)) {
-            throw StoredClasses.wrongArgument("The name of a message must have 1 to " + MAX_NAME_LENGTH
+            throw Misuse.wrongArgument("The name of a message must have 1 to " + MAX_NAME_LENGTH
                     + " characters, and no control characters or unpaired surrogates. Pass data in the payload");
         }
         return name;

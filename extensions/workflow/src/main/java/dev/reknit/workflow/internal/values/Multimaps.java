@@ -1,6 +1,6 @@
 package dev.reknit.workflow.internal.values;
 
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.reknit.workflow.internal.values;
 
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.state.collections.TrackedKeySet;
 import java.util.Collection;
 import java.util.Collections;

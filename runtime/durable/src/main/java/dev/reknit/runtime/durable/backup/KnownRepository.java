@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.backup;
 
-import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.SharedFiles;

@@ -2,7 +2,6 @@ package dev.reknit.runtime.durable.backup;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.BackupSchedule;
-import dev.reknit.runtime.durable.DurableCopyAudit;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreSettings;

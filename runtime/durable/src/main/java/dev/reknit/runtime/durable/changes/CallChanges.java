@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.journal.JournalGate.JournaledCall;
+import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.journal.commands.JournalGate.JournaledCall;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;

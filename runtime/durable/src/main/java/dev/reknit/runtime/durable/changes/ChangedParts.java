@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.GraphEncoding;
-import dev.reknit.runtime.encoding.Keys;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
+import dev.reknit.runtime.encoding.write.Keys;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.collections.BinOrder;

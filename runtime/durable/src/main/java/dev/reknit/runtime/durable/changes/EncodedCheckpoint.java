@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.durable.format.EncodedRecords;
-import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
 
 /** The encoded bytes of a checkpoint file or of a commit, held in memory until they are written to the store. */
 public final class EncodedCheckpoint {

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.GraphEncoding;
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.durable.context.ObjectContext;
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.event.StoreCode;
 import java.util.Collections;
 import java.util.IdentityHashMap;

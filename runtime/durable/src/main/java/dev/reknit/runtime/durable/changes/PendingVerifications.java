@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.SecondLook;
+import dev.reknit.runtime.encoding.write.SecondLook;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Verification;
 import java.util.function.BiConsumer;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.Keeper;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.check;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.pack.PackCursor;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.check;
 
 import dev.reknit.StateRecoveryException;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.encoding.types.Difference;

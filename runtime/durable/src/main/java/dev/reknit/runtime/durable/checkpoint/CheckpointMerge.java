@@ -1,12 +1,12 @@
 package dev.reknit.runtime.durable.checkpoint;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
-import dev.reknit.runtime.encoding.GraphMerge;
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.stored.GraphMerge;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.SnapshotOutput;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.FaultToleranceException;
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.CheckpointStatus;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.changes.ChangedParts;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.commit;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.format.CheckpointStamp;

@@ -4,7 +4,7 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.context.ObjectContext;
-import dev.reknit.runtime.journal.JournaledMethod;
+import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;

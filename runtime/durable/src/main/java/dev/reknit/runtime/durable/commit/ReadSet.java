@@ -7,7 +7,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.write.GraphWalk;

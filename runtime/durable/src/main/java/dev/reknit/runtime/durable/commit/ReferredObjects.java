@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
-import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.journal.commands.JournalOwner;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -5,7 +5,7 @@ import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.changes.WatchList;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.context.ObjectContext;
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;

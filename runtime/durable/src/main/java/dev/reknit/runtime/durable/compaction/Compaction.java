@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.compaction;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.changes.LogVolume;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.ObjectCompaction;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.context;
 
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.durable.pack.Identity;
+import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Residence;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.context;
 
-import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.read.GraphDecoding;
 
 /**
  * An optional feature that follows the life cycle of one durable object, such as its outboxes or its replicas. It is

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.context;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

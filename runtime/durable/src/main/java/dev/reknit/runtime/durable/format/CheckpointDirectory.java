@@ -2,9 +2,9 @@ package dev.reknit.runtime.durable.format;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Durability;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.LogIndex;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.format;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.encoding.RecordSink;
-import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.encoding.stored.RecordSink;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

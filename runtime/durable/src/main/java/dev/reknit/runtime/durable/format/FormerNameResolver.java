@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.format;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.StateRecoveryException;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;

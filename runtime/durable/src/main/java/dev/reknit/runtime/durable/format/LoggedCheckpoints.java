@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordSource;
 import dev.reknit.runtime.journal.records.JournalRecord;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
-import dev.reknit.runtime.encoding.GraphMerge;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
+import dev.reknit.runtime.encoding.stored.GraphMerge;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.LoggedPart;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.LoggedPart;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Snapshot;
 import java.util.ArrayList;

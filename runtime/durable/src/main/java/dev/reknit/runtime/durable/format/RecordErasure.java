@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.durable.pack.Identity;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordEraser;
 import java.nio.ByteBuffer;

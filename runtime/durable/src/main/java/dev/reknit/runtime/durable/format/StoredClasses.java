@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

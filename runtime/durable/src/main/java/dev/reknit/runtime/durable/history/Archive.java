@@ -2,9 +2,8 @@ package dev.reknit.runtime.durable.history;
 
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.StoreBackups.Moment;
-import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.durable.pack.Identity;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;

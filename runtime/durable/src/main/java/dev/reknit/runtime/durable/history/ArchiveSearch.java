@@ -4,7 +4,6 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.BackupRepository.Details;
 import dev.reknit.runtime.backup.BackupRepository.StoreState;
-import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;

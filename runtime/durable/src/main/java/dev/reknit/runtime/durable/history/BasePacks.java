@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackCursor;
 import dev.reknit.runtime.durable.pack.PackEntry;
 import dev.reknit.runtime.durable.pack.PackFinder;

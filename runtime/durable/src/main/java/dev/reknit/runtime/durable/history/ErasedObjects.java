@@ -1,12 +1,12 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.RecordErasure;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.pack.PackErasure;
 import dev.reknit.runtime.durable.pack.Packs;
-import dev.reknit.runtime.journal.Declaration;
+import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;

@@ -1,17 +1,17 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
 import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackFinder;
-import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.Declaration;
-import dev.reknit.runtime.journal.LoggedPart;
-import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.Declaration;
+import dev.reknit.runtime.journal.records.LoggedPart;
+import dev.reknit.runtime.journal.records.UnitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
-import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.UnitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.StoreException;
 import java.time.Instant;

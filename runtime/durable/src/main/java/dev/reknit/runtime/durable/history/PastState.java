@@ -1,11 +1,11 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.LoggedState;
 import dev.reknit.runtime.durable.pack.PackedObject;
-import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import java.nio.ByteBuffer;

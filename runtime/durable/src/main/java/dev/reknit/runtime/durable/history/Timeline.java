@@ -1,12 +1,11 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.durable.pack.PackedObject;
-import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;

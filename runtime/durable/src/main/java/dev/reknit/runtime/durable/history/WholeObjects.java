@@ -1,11 +1,11 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.UnitIndex;
-import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.UnitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;

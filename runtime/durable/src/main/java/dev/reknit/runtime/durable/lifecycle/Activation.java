@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.FormerNameResolver;

@@ -6,7 +6,7 @@ import dev.reknit.Durability;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.commit.SharedUnits;
 import dev.reknit.runtime.durable.context.CheckpointWriter;

@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.metrics.Lifeline;
 import dev.reknit.runtime.reliability.LifetimeHistory;
 import dev.reknit.runtime.reliability.Lifetimes;

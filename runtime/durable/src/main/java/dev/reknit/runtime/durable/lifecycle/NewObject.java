@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import java.util.List;
 import java.util.SortedSet;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.commit.InDoubtUnit;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.ObjectState;

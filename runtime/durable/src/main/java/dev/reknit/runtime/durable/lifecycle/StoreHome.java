@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.StateRecoveryException;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;

@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.Checkpointed;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DataLoss;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.format.StoredClasses;

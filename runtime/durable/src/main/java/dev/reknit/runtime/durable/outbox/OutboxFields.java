@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.outbox;
 import dev.reknit.runtime.durable.Delivered;
 import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.durable.context.DurableClass;
-import dev.reknit.runtime.journal.JournaledMethods;
+import dev.reknit.runtime.journal.records.JournaledMethods;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;

@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.outbox;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Delivery;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;

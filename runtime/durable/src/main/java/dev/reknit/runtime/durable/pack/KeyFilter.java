@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.pack;
 
-import dev.reknit.runtime.durable.Identity;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 

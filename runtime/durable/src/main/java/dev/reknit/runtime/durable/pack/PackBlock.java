@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.pack;
 
-import dev.reknit.runtime.durable.Identity;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.pack;
 
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

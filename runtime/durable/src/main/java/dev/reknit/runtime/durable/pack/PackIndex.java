@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.pack;
 
-import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.store.StoreCorruptException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.pack;
 
-import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.StoreCorruptException;

@@ -1,10 +1,9 @@
 package dev.reknit.runtime.durable.pack;
 
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.encoding.GraphMerge;
-import dev.reknit.runtime.encoding.RecordSink;
-import dev.reknit.runtime.journal.LoggedPart;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.encoding.stored.GraphMerge;
+import dev.reknit.runtime.encoding.stored.RecordSink;
+import dev.reknit.runtime.journal.records.LoggedPart;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
 import java.nio.ByteBuffer;

@@ -1,9 +1,8 @@
 package dev.reknit.runtime.durable.pack;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.journal.LogIndex;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;

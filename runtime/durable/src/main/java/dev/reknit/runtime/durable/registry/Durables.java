@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.registry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.commands.CommandJournal;
 import dev.reknit.runtime.durable.commands.ReplayHazards;

@@ -2,12 +2,12 @@ package dev.reknit.runtime.durable.registry;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
-import dev.reknit.runtime.encoding.StateOwners;
+import dev.reknit.runtime.encoding.types.StateOwners;
 import dev.reknit.runtime.encoding.StateReadException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;

@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.redundancy.Aligned;
 import dev.reknit.runtime.redundancy.ReplicaPool;
 import dev.reknit.runtime.state.ChangedObjects;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.durable.format.EncodedRecords;
-import dev.reknit.runtime.encoding.FieldNotes;
-import dev.reknit.runtime.encoding.RecordSink;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.read.FieldNotes;
+import dev.reknit.runtime.encoding.stored.RecordSink;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.ResultRejectedException;
-import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.BitSet;

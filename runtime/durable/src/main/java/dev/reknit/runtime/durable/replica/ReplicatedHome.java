@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.Activation;

@@ -2,10 +2,10 @@ package dev.reknit.runtime.durable.shared;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.Settling;
-import dev.reknit.runtime.encoding.StateImage;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.compare.StateImage;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.jdk.Views;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.types.Instances;

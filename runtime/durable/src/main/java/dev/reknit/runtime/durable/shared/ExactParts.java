@@ -6,7 +6,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.CopyRules;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * discarded, and the reload restores the stored state. It replaces a part that a comparison has found, so the editor
  * keeps an outdated one, which no call can store.
  *
- * <p>Reflection bypasses the barriers, and an {@linkplain dev.reknit.runtime.encoding.Audit audit} of all woven parts
+ * <p>Reflection bypasses the barriers, and an {@linkplain dev.reknit.runtime.encoding.write.Audit audit} of all woven parts
  * is too expensive for each call. So a part is compared whenever it could reach the store: before a call first changes
  * or copies it, and before a checkpoint. To undo an edit early, each lock also audits a small state, or else the last
  * result that a query has returned.

@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.Key;
 import dev.reknit.runtime.durable.ReadGate;
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

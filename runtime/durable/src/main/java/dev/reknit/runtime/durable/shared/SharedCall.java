@@ -8,7 +8,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;

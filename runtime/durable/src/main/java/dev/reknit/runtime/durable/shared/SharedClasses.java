@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.shared;
 
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.RootDescriptor;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredClasses;

@@ -2,9 +2,9 @@ package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.durable.Outbox;
-import dev.reknit.runtime.encoding.Settling;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.types.Instances;

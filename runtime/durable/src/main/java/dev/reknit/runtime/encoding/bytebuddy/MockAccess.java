@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.bytebuddy;
 
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 
 /**
  * The subinterface of {@link Saveable} that woven classes implement. Spring creates an interface proxy, which is no

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.encoding.compare;
 
-import dev.reknit.runtime.encoding.GraphDecoding;
-import dev.reknit.runtime.encoding.GraphEncoding;
-import dev.reknit.runtime.encoding.Keys;
-import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.read.GraphDecoding;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
+import dev.reknit.runtime.encoding.write.Keys;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.compare.PartReader.Bits;
 import dev.reknit.runtime.encoding.compare.PartReader.Part;
 import dev.reknit.runtime.encoding.types.FormSerializer;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.compare;
 
-import dev.reknit.runtime.encoding.GraphDecoding;
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.read.GraphDecoding;
+import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.encoding.types.StateOwner;
 import dev.reknit.runtime.encoding.compare.PartReader.Bits;
 import dev.reknit.runtime.encoding.compare.PartReader.Part;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.compare;
 
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;

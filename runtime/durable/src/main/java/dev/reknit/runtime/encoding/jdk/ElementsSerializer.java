@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.jdk;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.jdk;
 
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.state.RandomPosition;
 import dev.reknit.runtime.state.collections.TrackedBitSet;

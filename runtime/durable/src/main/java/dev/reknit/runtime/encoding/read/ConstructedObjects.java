@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.BuiltIn;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Contents;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.types.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Descriptor;

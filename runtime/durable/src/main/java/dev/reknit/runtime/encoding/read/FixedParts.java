@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Refusal;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.Serializers;
 import java.util.Map;

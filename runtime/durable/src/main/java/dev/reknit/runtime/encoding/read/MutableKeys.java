@@ -1,6 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.collections.StoredKey;

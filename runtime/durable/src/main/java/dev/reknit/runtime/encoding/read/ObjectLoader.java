@@ -1,12 +1,11 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.GraphDecoding;
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.Settling;
-import dev.reknit.runtime.encoding.StateOwners;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.ConstructorValues;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.types.StateOwners;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;

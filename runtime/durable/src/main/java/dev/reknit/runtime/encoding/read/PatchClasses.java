@@ -1,10 +1,10 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.GuardedMethod;
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.types.ClassTable;
+import dev.reknit.runtime.encoding.types.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;

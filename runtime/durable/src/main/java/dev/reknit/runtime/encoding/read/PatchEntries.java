@@ -1,11 +1,11 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.Redundant;
-import dev.reknit.runtime.encoding.Keys;
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.encoding.write.Keys;
+import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.encoding.stored.RecordSink;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.serializer.Primitives;
 import dev.reknit.runtime.encoding.serializer.Serializer;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.Key;
-import dev.reknit.runtime.encoding.ConstructorValues;
+import dev.reknit.runtime.encoding.types.ConstructorValues;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Contents;

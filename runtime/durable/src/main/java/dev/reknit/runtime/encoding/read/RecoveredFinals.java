@@ -2,9 +2,9 @@ package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Key;
-import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.types.StateOwner;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;

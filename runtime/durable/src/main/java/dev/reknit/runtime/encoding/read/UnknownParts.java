@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.ConstructorValues;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;

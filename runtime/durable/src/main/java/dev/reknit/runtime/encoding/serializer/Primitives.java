@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.serializer;
 
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.encoding.serializer;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.ConstructorValues;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.stored;
 
-import dev.reknit.runtime.encoding.RecordSink;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

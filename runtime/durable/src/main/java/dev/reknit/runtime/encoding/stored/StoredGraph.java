@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.stored;
 
-import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateReadException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -1,9 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import java.lang.reflect.Field;
@@ -15,6 +12,8 @@ import java.lang.reflect.Modifier;
  * <p>An {@link dev.reknit.AfterRecovery} method of that class or of the durable class may recognize old objects by
  * their unset fields. A non-final field is then left to that method, unless the durable class sets {@link
  * dev.reknit.Checkpointed#initializeAddedFields}. Recovery is rejected if the field stays unset.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class AddedFields {
     /** The constant with the fields to which the constructors of a woven class give a value without any argument. */

@@ -1,8 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Primitives;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
@@ -14,7 +12,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of an array: its length, then its elements. */
+/**
+ * The serializer of an array: its length, then its elements.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ArraySerializer extends Serializer {
     private static final int ELEMENTS_PER_CHUNK = 1 << 14;
 

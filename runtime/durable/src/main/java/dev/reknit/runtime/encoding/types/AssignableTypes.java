@@ -4,7 +4,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Lists the types to which the instances of a class can be assigned. Thread-safe. */
+/**
+ * Lists the types to which the instances of a class can be assigned. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class AssignableTypes extends ClassValue<Class<?>[]> {
     private static final AssignableTypes ALL = new AssignableTypes();
 

@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers the objects in one call's arguments: 1, 2, 3 …. Allocates nothing while there are few. */
+/**
+ * Numbers the objects in one call's arguments: 1, 2, 3 …. Allocates nothing while there are few.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class CallNumbers extends Numbers {
     /** Up to this many objects, a linear search is faster than hashing. */
     private static final int FEW = 8;

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.serializer.UnknownFields;
 import dev.reknit.runtime.encoding.stored.Scan;
 import dev.reknit.runtime.encoding.stored.Shape;
@@ -23,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * finds the offsets of all stored values, and each {@link #take} moves the input to the value that the mapping gives
  * for the next field. Afterwards, {@link #keepUnknown} preserves the values that no field has asked for, and the reader
  * continues at {@link #end}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ChangedFields {
     /** The remedy for a saved object that the type of its field no longer accepts. */

@@ -2,8 +2,6 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -13,7 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of a class that has a {@link StateCodec}. */
+/**
+ * The serializer of a class that has a {@link StateCodec}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class CodecSerializer<T> extends Serializer {
     public final StateCodec<T> codec;
 

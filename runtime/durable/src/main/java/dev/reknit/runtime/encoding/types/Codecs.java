@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/** The serializers of classes that have a {@link StateCodec}. */
+/**
+ * The serializers of classes that have a {@link StateCodec}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Codecs {
     private static final Map<Class<?>, Serializer> BY_CLASS = new HashMap<>();
     private static final Map<String, Serializer> BY_NAME = new HashMap<>();

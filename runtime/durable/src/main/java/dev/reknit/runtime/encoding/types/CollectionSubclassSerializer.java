@@ -1,8 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;

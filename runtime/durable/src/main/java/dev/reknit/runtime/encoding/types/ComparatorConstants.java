@@ -1,8 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.ConstructorValues.Name;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.ConstructorValues.Name;
 import dev.reknit.runtime.state.collections.Shown;
 import java.io.Serializable;
 import java.lang.invoke.SerializedLambda;
@@ -20,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the static final field that holds a comparator, so that the comparator can be saved by the name of that field.
  * The search covers the classes that contain its lambdas, then the classes of the state, each with its nest. A field
  * matches only if it holds the very object. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ComparatorConstants {
     /** The {@link Name#index} of a comparator that the named field holds itself. */

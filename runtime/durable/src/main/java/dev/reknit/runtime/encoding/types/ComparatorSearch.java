@@ -1,8 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
@@ -20,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the comparators and clocks within a value, such as the lambda in a {@code TreeMap}, so that {@link
  * ConstructorValues} can name them. It traverses the value by encoding it, and discards the bytes.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ComparatorSearch {
     private ComparatorSearch() {}

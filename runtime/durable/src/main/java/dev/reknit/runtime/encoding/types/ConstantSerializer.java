@@ -1,10 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
@@ -30,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the class is woven and has no {@code equals}, the immutable constants in the other classes of the application
  * count too. Their names are qualified.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ConstantSerializer extends Serializer {
     /** Starts an allowlist entry by which the weaver lists a class that holds the constants of another. */

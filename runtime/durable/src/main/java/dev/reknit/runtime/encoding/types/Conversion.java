@@ -5,7 +5,11 @@ import dev.reknit.runtime.encoding.stored.Shape;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Lossless conversions from the stored type of a field to its current type. */
+/**
+ * Lossless conversions from the stored type of a field to its current type.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Conversion {
     private static final Map<String, Character> BOXES = Map.of(
             "Ljava/lang/Boolean;", 'Z',

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * missing when the copy was made.
  *
  * @param size the size of the constructor's argument, {@code given}, at that time; -1 if it is not a collection
+ * @hidden Internal; not part of the API.
  */
 public record CopiedComponent(
         Field component, @Nullable Object given, @Nullable Object copy, int size) {

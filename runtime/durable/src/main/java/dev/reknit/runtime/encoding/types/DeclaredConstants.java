@@ -4,9 +4,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -35,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An object with several names is saved by the first: in the order of the setting, and then of its class. Enum
  * constants and the JDK's values and collections remain data, since unrelated code shares {@code BigDecimal.ONE} or
  * {@code List.of()}. An object that {@link ConstantSerializer} or {@link ComparatorConstants} names keeps that name.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class DeclaredConstants {
     /** Writes the name of a constant, and reads the constant. */

@@ -15,6 +15,8 @@ import java.util.Set;
 /**
  * Computes the classes that are reachable through the declared types of fields: type arguments, bounds, array
  * components, the permitted subclasses of sealed types, and transitively their fields. JDK classes are excluded.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class DeclaredTypes {
     private final Set<Class<?>> found = new LinkedHashSet<>();

@@ -8,6 +8,7 @@ import java.util.Locale;
  * @param subject the class, field or method, by the name under which it is stored
  * @param text what recovery would do, and the remedy
  * @param fails whether the recovery check of a store fails, unless the user accepts the difference
+ * @hidden Internal; not part of the API.
  */
 public record Difference(Effect effect, String subject, String text, boolean fails) {
     public Difference(Effect effect, String subject, String text) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks loaded collections, including nested ones, against the element types that a field or parameter now declares.
  * The stored elements may have had other types: numbers are widened like fields, and any other mismatch is rejected.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ElementTypes {
     /** The field or parameter, for error messages. */

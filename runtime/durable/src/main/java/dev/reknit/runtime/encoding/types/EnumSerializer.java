@@ -2,8 +2,6 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.FormerNames;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -17,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The serializer of an enum. A constant is stored as an index into the names in the stored descriptor, so constants may
  * be reordered.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class EnumSerializer extends Serializer {
     private final Object[] constants;

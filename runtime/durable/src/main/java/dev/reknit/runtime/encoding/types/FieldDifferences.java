@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
@@ -14,6 +13,8 @@ import java.util.function.Consumer;
 /**
  * Explains to the user which stored fields recovery would not read, and which current fields it would not set,
  * according to the {@link FieldMapping} of a class.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class FieldDifferences {
     private FieldDifferences() {}

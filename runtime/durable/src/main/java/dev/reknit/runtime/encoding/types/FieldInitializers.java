@@ -1,8 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateReadException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -16,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the initializer of a field without a constructor, through the static method into which the weaver has copied it.
  * Recovery needs this for a field that was added after the object was saved, and for a comparator or clock that was
  * saved by the name of its field. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class FieldInitializers {
     /**

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param today the current fields, in reading order
  * @param unknown the indexes of the stored fields that match no current field
  * @param finals the number of current fields that are read when the object is instantiated
+ * @hidden Internal; not part of the API.
  */
 public record FieldMapping(
         int[] sources, List<Shape.Field> stored, List<Shape.Field> today, int[] unknown, int finals) {

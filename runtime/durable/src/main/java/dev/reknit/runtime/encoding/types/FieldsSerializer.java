@@ -1,9 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.Contents;
@@ -26,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * libraries and other modules that define no serialized form.
  *
  * <p>{@link FieldRole} decides which fields are saved.
+ *
+ * @hidden Internal; not part of the API.
  */
 public sealed class FieldsSerializer extends Serializer permits CollectionSubclassSerializer {
     /** The saved fields, in the order of the descriptor. */

@@ -1,12 +1,14 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.state.Marked;
 
-/** Recognizes deeply immutable (<i>fixed</i>) objects, which several durable objects can contain without harm. */
+/**
+ * Recognizes deeply immutable (<i>fixed</i>) objects, which several durable objects can contain without harm.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class FixedObjects {
     private FixedObjects() {}
 

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.StateTypes;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,9 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Form;
@@ -29,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #make} returns a blank instance that others can refer to, and {@link #fill} reads the form later. If
  *       {@code readResolve} then yields another instance, its fields are copied into the blank one.
  * </ul>
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class FormSerializer extends Serializer {
     private static final String FORMER_VERSION_REMEDY = "Use the version of the library that wrote it.";

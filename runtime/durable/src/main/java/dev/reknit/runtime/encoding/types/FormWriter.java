@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

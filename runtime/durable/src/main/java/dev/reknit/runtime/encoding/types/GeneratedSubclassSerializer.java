@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.state.InstanceLock;
@@ -10,6 +8,8 @@ import dev.reknit.runtime.state.InstanceLock;
  * The serializer of a subclass that a container, such as Spring, generated from a woven class. A durable instance is
  * written and restored as the woven class, without the container's fields. Any other instance is rejected: it could not
  * be recreated, and may be only a proxy for the object that has the state.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class GeneratedSubclassSerializer extends Serializer {
     private final Serializer woven;

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.Settling;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -14,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Checks the recovered values of one class's generic fields against their declared type arguments, which may have
  * changed since the values were saved. For example, it converts the elements of a {@code List<Integer>} that has become
  * a {@code List<Long>}. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class GenericFields {
     private record Declared(Field field, Variable variable, ResolvedType type) {

@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates objects without running their constructors, and reads and writes their fields by reflection. */
+/**
+ * Creates objects without running their constructors, and reads and writes their fields by reflection.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Instances {
     private static final ClassValue<Constructor<?>> BLANK = new ClassValue<>() {
         @Override

@@ -1,8 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
@@ -17,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Saves a library's subclass of {@link SimpleImmutableEntry} that adds no fields. The entries of Guava's
  * {@code TreeRangeMap} have become such objects; in older releases they have the fields {@code range} and {@code
  * value}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class LibraryEntrySerializer extends Serializer {
     /** The class that {@code Maps.immutableEntry} returned until Guava replaced it with that of the JDK. */

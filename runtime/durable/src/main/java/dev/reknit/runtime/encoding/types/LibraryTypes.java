@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -15,7 +14,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides how the classes of libraries are saved, and which of them a store may name. */
+/**
+ * Decides how the classes of libraries are saved, and which of them a store may name.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class LibraryTypes {
     /**
      * Packages of data types that any field may hold, whatever its declared type. A name that ends with a dot includes

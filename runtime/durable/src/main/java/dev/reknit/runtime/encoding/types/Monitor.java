@@ -7,6 +7,8 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
  * A lock object that can be saved. It replaces a {@code new Object()} that a constructor assigns to a saved field.
  * Other plain objects are not replaced, since they may be sentinels that are compared with a constant, which a
  * recovered copy would not match.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Monitor {
     /** Stores a monitor as a {@code java.lang.Object} without fields, so there is nothing to write or load. */

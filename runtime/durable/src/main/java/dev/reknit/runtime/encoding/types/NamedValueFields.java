@@ -1,11 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.ConstructorValues.Name;
-import dev.reknit.runtime.encoding.ConstructorValues.Origin;
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.ConstructorValues.Name;
+import dev.reknit.runtime.encoding.types.ConstructorValues.Origin;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
@@ -35,6 +31,8 @@ import java.util.function.Function;
  *       comparator of a sorted collection is saved with the name of the field, or with that of a constant.
  *   <li>{@link #noteBeforeSave}: does the same for the collections that calls have assigned. It skips all final fields.
  * </ul>
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class NamedValueFields {
     private static final ClassValue<Field[]> DECLARED_FIELDS = new ClassValue<>() {

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.ConstructorValues.Name;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.ConstructorValues.Name;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -25,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>From {@link #AMONG_ALL}, the saveable ones too.
  *   <li>From {@link WholeComparators#FIRST}, the outermost comparators and their reverses.
  * </ul>
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class NamedValueLookup {
     /**

@@ -3,6 +3,8 @@ package dev.reknit.runtime.encoding.types;
 /**
  * Assigns the ids (<i>numbers</i>) by which encoded objects refer to each other. Objects are distinguished by identity,
  * so shared references and cycles survive decoding.
+ *
+ * @hidden Internal; not part of the API.
  */
 public abstract class Numbers {
     /** Returns the number of an object, or 0 if it has none yet. */

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>By default, {@link #take} releases its object, and an empty queue starts over at index 0. After {@link #keep}, the
  * taken objects stay at their indexes until {@link #forget}, so that the queue also lists all that was written. {@link
  * #all}, {@link #size} and {@link #at} are meant for that mode, and include the taken objects.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ObjectQueue {
     private static final int PAGE_BITS = 12;

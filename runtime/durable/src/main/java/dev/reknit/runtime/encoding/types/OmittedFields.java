@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.internal.ClassCache;
@@ -28,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * of its own}, since the code of its class does not expect that. Such a field keeps its value only in a
  * <i>constructed</i> object: the durable object, or one that a chain of final fields leads to. Recovery fills those in
  * place, and creates all others without a constructor.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class OmittedFields {
     private static final ClassValue<List<Field>> OF = new ClassCache<>() {

@@ -1,8 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.StateOwner;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
@@ -11,7 +8,11 @@ import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.InstanceLock;
 import java.util.List;
 
-/** Writes a reference to another durable object, as its class and its key. */
+/**
+ * Writes a reference to another durable object, as its class and its key.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class OwnerSerializer extends Serializer {
     private static final ClassValue<Serializer> BY_CLASS = new ClassCache<>() {
         @Override

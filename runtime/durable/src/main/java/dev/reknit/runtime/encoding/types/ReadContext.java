@@ -1,8 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.StoredClass;
@@ -19,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * its index among the stored objects. To <i>bind</i> a number or a slot is to decide which instance stands for that
  * stored object. An object is <i>eager</i> if creating it uses the objects that it holds, as an immutable set hashes
  * its elements.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface ReadContext {
     /** Limits the recursion depth through final fields. Beyond half of it, objects are created deepest first. */

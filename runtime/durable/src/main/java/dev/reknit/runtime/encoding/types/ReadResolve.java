@@ -1,8 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.internal.ClassCache;
 import java.io.IOException;
 import java.io.Serializable;

@@ -1,9 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.Redundant;
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -26,7 +23,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the paths to the values that cannot be saved, by encoding the graph again and recording each reference. */
+/**
+ * Finds the paths to the values that cannot be saved, by encoding the graph again and recording each reference.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ReferencePath {
     /** Limits the work for a collection that is full of such values. */
     private static final int MAX_REFUSALS = 10_000;

@@ -3,6 +3,8 @@ package dev.reknit.runtime.encoding.types;
 /**
  * The advice in error messages about types that cannot be saved, shared by the weaver and the runtime. Following it
  * never loses data.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Remedies {
     /** For a type without a serializer. The sentence continues with how to exclude the field. */

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds a renamed class by its {@link FormerNames} if no field has it as its declared type, as with the implementation
  * of an interface.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class RenamedClasses {
     /** Starts an allowlist entry by which the weaver lists a class with former names, without allowing it. */

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Shape;
@@ -23,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * apart. The similarity decides only whether to ask; no value ever moves because of it.
  *
  * <p>The rule depends on stored descriptors and current classes alone, so it serves any reader of stored values.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Renames {
     private Renames() {}

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding.types;
 
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.serializer.UnknownObject;
 import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
@@ -20,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The current serializer of a {@link StoredClass}, and the mapping of its fields. {@link #serializer} determines both.
  * The other fields cache what is derived from them, once for all objects of the class. Not thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ResolvedClass {
     private final Descriptor descriptor;

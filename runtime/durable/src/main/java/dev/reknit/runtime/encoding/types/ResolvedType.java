@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A declared type in which type variables are replaced by their actual types.
  *
  * @param arguments the type arguments; for an array, its element type
+ * @hidden Internal; not part of the API.
  */
 public record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
     private static final ResolvedType ANY = new ResolvedType(Object.class, List.of());

@@ -2,11 +2,7 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Key;
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -42,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <i>given</i>: the constructor supplies them.
  *
  * <p>The static methods classify objects and fields by these terms, for the rest of the encoding.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class SaveableSerializer extends Serializer {
     /** The woven classes of the hierarchy, in the order of {@link #shapes}. */

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * such as {@code nullsFirst(lambda)} as a wrapper and the name of the lambda, which may combine to another order once
  * the code is edited. Elements that are out of order are not enough for a warning, since merging checkpoints appends
  * the added ones. Not thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class SavedOrders {
     private @Nullable Object lastOutOfOrder;

@@ -1,8 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.GeneratedClasses;
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -20,7 +18,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the serializer of a class. */
+/**
+ * Finds the serializer of a class.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Serializers {
     static final String UNNAMED =
             "which is a local or anonymous class, whose name is not stable: make it a static nested class";

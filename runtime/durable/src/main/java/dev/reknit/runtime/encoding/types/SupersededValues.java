@@ -18,6 +18,8 @@ import java.util.function.LongConsumer;
  * <p>The objects in such a value must not be created. They may have left the state, so their {@code AfterRecovery}
  * methods must not run, and their classes may be gone. Their newest records may even be inconsistent: an untracked
  * object that has left the state is still compared and saved, while its new owner changes it under another lock.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class SupersededValues {
     private final StoredGraph stored;

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateReadException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -36,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code check} throws if the declared type is another final JDK class.
  *   <li>{@link #reporter} only reports a {@link Difference}, and does so if the declared type is outside the JDK.
  * </ul>
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class TypeArguments {
     /** The maximum number of objects whose fields or elements one check visits. */

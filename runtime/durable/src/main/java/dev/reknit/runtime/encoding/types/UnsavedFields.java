@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Shape;
@@ -27,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds and reports the fields that differ between a stored class and its current version: those that are no longer
  * saved, and added ones that recovery leaves unset. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class UnsavedFields {
     /** The constant with the names of the fields that the constructors of a woven class initialize. */

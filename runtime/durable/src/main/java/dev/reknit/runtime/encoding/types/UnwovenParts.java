@@ -1,11 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.StateRecoveryException;
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.internal.NativeImage;
@@ -27,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An unwoven class of the application is suspect in two ways. It is <i>unsaveable</i> if no other serializer accepts
  * it either. It is <i>left out</i> if it is in the jar or folder of the durable class, where the build should have
  * woven it; such a class may still be saveable as a library class.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class UnwovenParts {
     private UnwovenParts() {}

@@ -7,6 +7,7 @@ import java.lang.reflect.Parameter;
  * Describes a field or parameter in the error message for a value that was saved with different type arguments.
  *
  * @param remedy a sentence that tells the user how to fix the error
+ * @hidden Internal; not part of the API.
  */
 public record Variable(String name, String remedy) {
     public static Variable of(Field field) {

@@ -1,13 +1,8 @@
 package dev.reknit.runtime.encoding.types;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.ConstructorValues;
-import dev.reknit.runtime.encoding.ConstructorValues.Name;
-import dev.reknit.runtime.encoding.ConstructorValues.Origin;
-import dev.reknit.runtime.encoding.StateOwners;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.ConstructorValues.Name;
+import dev.reknit.runtime.encoding.types.ConstructorValues.Origin;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.state.collections.Shown;
 import java.nio.charset.StandardCharsets;
@@ -55,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the state is not <i>exclusive</i>, a wrapper around a named comparator is saved as data. Those bytes must not
  * change: the members of a cluster compare their hashes, also with a member of the last release and with a stored log.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class WholeComparators {
     /** The first {@link Name#index} of such names. Each comparator has an even one, and its reverse the next. */

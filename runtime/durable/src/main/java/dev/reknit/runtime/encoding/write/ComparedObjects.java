@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.jdk.Views;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.TrackedCollection;

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.Audit;
-import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.PieceTable;

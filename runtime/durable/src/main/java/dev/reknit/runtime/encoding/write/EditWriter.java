@@ -1,8 +1,7 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.jdk.BitSetSerializer;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;

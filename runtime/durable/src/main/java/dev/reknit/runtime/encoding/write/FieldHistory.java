@@ -1,6 +1,6 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;

@@ -1,9 +1,7 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.StateWriter;
-import dev.reknit.runtime.encoding.WrittenHash;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

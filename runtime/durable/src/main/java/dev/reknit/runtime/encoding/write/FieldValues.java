@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Shape;
 import java.util.Arrays;

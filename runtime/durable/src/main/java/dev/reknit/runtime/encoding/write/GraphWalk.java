@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.types.StateOwner;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.state.InstanceLock;
 import java.util.ArrayDeque;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.ObjectTable;
 
 /**
  * The numbered versions (<i>revisions</i>) of one large object, which allow a commit to write only its changes instead

@@ -2,9 +2,8 @@ package dev.reknit.runtime.encoding.write;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.RefusedCallException;
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.Settling;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;

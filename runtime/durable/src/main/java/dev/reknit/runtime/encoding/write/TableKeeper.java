@@ -1,8 +1,6 @@
 package dev.reknit.runtime.encoding.write;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.reknit.runtime.encoding.Keys;
-import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.collections.KeyCount;

@@ -1,8 +1,7 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.ObjectTable;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.ClassTable;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.types.Numbers;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.UndoLog;

@@ -1,11 +1,10 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.Keys;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.state.collections.StoredKey;
-import dev.reknit.runtime.state.keys.ChangedKey;
+import dev.reknit.runtime.state.ChangedKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -1,6 +1,6 @@
 /**
  * Tracks the objects of a live graph, and writes them whole or as edits. Start reading at
- * {@link dev.reknit.runtime.encoding.GraphEncoding}, and for edits at
+ * {@link dev.reknit.runtime.encoding.write.GraphEncoding}, and for edits at
  * {@link dev.reknit.runtime.encoding.write.History}.
  */
 @NullMarked

@@ -1,11 +1,10 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.encoding.CallEncoding;
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.encoding.StateWriter;
-import dev.reknit.runtime.journal.Identities;
-import dev.reknit.runtime.journal.JournaledMethod;
+import dev.reknit.runtime.encoding.write.CallEncoding;
+import dev.reknit.runtime.encoding.types.ClassTable;
+import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.journal.records.JournaledMethod;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes the arguments of one object's commands into a reused array, after space for their {@link Entry}. Copying one
  * array into the journal is much faster than writing the fields one by one. Guarded by the object's lock.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Arguments {
     /**

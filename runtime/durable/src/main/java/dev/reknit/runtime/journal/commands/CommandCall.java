@@ -1,13 +1,9 @@
 package dev.reknit.runtime.journal.commands;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.encoding.StateWriter;
-import dev.reknit.runtime.encoding.WrittenHash;
-import dev.reknit.runtime.journal.Journal;
-import dev.reknit.runtime.journal.JournalGate;
-import dev.reknit.runtime.journal.JournalOwner;
-import dev.reknit.runtime.journal.JournaledMethod;
-import dev.reknit.runtime.journal.OrderedCalls;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.WrittenHash;
+import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Scope;
@@ -38,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first two kinds add themselves to the undo log, so that {@link #rolledBack} runs if their own scope or an
  * enclosing one is rolled back.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class CommandCall extends JournalGate.JournaledCall {
     private static final int BODY_NOT_BEGUN = -1;

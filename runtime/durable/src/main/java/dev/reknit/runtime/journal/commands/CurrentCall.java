@@ -1,8 +1,6 @@
 package dev.reknit.runtime.journal.commands;
 
 import dev.reknit.runtime.internal.Unloading;
-import dev.reknit.runtime.journal.Journal;
-import dev.reknit.runtime.journal.SameInputs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command that begins within a repetition derives its inputs from those of the repetition. The thread returns to
  * the latter when the command leaves.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class CurrentCall {
     private static final ThreadLocal<CurrentCall> THREADS = Unloading.threadLocal(CurrentCall::new);

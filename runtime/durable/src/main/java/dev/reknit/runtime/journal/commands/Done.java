@@ -1,6 +1,6 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.encoding.WrittenHash;
+import dev.reknit.runtime.encoding.write.WrittenHash;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Digests;
 import dev.reknit.runtime.state.UndoLog;
@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * {@code oldValuesHash} and {@code newValuesHash} combined in {@link #after}. A replay XORs the stored value with its
  * own {@code oldValuesHash}. If the old values were the same, the lower 24 bits become 0, and the upper 40 bits are the
  * original's {@code newValuesHash}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Done {
     private static final int NEW_VALUES_SHIFT = Long.SIZE - WrittenHash.BITS;

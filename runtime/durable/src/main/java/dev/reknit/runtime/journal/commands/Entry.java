@@ -1,7 +1,7 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.journal.RecordType;
-import dev.reknit.runtime.journal.Region;
+import dev.reknit.runtime.journal.records.RecordType;
+import dev.reknit.runtime.journal.records.Region;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param collections a hash of this call's changes to collections; 0 if unknown
  * @param returned whether the call had returned when the entry was written
  * @param secret from which the call's UUIDs are derived; null if the entry has none
+ * @hidden Internal; not part of the API.
  */
 public record Entry(
         long object,

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.encoding.CallShape;
-import dev.reknit.runtime.encoding.ParameterTypes;
-import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
-import dev.reknit.runtime.journal.JournaledMethod;
-import dev.reknit.runtime.journal.JournaledMethods;
+import dev.reknit.runtime.encoding.read.CallShape;
+import dev.reknit.runtime.encoding.types.ParameterTypes;
+import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
+import dev.reknit.runtime.journal.records.JournaledMethod;
+import dev.reknit.runtime.journal.records.JournaledMethods;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param today the parameters of the current method, under the names that the entries use
  * @param generic the generic types to which the arguments are converted
  * @param lost the names of the stored parameters that match no current parameter
+ * @hidden Internal; not part of the API.
  */
 public record EntryInvoker(
         @Nullable JournaledMethod method,

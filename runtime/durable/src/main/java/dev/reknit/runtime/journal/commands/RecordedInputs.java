@@ -1,6 +1,6 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.journal.Region;
+import dev.reknit.runtime.journal.records.Region;
 import dev.reknit.runtime.state.Digest;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       whatever a replica has used.
  *   <li>{@link #next} derives the seed and the secret of a nested call from those of the enclosing one.
  * </ul>
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class RecordedInputs {
     private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(1);

@@ -6,6 +6,8 @@ import java.security.SecureRandomParameters;
 /**
  * Replaces a {@link SecureRandom} within a logged call, and draws from the call's {@link UuidSecret}. A reference that
  * escapes to another thread or outlives the call draws from the original, so no output is ever repeated.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class RecordedSecureRandom extends SecureRandom {
     private static final long serialVersionUID = 1;

@@ -1,16 +1,14 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.encoding.CallDecoding;
+import dev.reknit.runtime.encoding.read.CallDecoding;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.journal.Declaration;
-import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
-import dev.reknit.runtime.journal.Identities;
-import dev.reknit.runtime.journal.Journal;
-import dev.reknit.runtime.journal.JournaledMethod;
+import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.journal.records.Declaration;
+import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
+import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordSource;
-import dev.reknit.runtime.journal.Region;
+import dev.reknit.runtime.journal.records.Region;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
@@ -48,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Older stores have entries of the <i>first format</i>. Such an entry was written before its call ran, so it has no
  * hash of its own effects, and only step 1 of the next entry checks the call.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Replay implements RecordReader {
     private final Journal journal;

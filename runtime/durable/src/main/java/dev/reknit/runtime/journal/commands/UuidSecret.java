@@ -1,6 +1,6 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.RecordType;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The 256 bits from which the UUIDs and secure random bytes of one call are derived, by HMAC-SHA256 in counter mode.
  * They are independent of the seed of the call's other random numbers, and of other calls. Replay depends on the exact
  * derivation, which {@code docs/reference/format.md} specifies. Not thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class UuidSecret {
     private static final String ALGORITHM = "HmacSHA256";

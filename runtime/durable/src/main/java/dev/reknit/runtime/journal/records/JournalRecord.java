@@ -1,11 +1,6 @@
 package dev.reknit.runtime.journal.records;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.Declaration;
-import dev.reknit.runtime.journal.LoggedPart;
-import dev.reknit.runtime.journal.RecordType;
-import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;

@@ -3,9 +3,9 @@ package dev.reknit.runtime.encoding.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.types.CallNumbers;
 import java.util.Arrays;
 import java.util.List;

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.FormerNames;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.event.Listener;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.journal.commands;
 
-import static dev.reknit.runtime.encoding.WrittenHash.UNKNOWN;
+import static dev.reknit.runtime.encoding.write.WrittenHash.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.keys.KeyedTable;
+import dev.reknit.runtime.state.KeyedTable;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

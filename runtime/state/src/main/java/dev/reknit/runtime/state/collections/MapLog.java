@@ -3,7 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Births;
 import dev.reknit.runtime.state.TransientLog;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.keys.TableLog;
+import dev.reknit.runtime.state.TableLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -6,9 +6,9 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.keys.KeyPlace;
-import dev.reknit.runtime.state.keys.KeyedTable;
-import dev.reknit.runtime.state.keys.TableLog;
+import dev.reknit.runtime.state.KeyPlace;
+import dev.reknit.runtime.state.KeyedTable;
+import dev.reknit.runtime.state.TableLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.keys.KeyPlace;
+import dev.reknit.runtime.state.KeyPlace;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 

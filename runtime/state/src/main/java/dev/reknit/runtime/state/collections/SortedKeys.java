@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.keys.KeyPlace;
+import dev.reknit.runtime.state.KeyPlace;
 import java.io.Serializable;
 import java.util.AbstractSet;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.keys.KeyedTable;
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.Collection;
 import java.util.Comparator;

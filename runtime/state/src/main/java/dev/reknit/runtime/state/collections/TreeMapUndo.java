@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.keys.KeyedTable;
+import dev.reknit.runtime.state.KeyedTable;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;

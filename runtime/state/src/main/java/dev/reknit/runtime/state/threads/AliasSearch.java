@@ -20,7 +20,7 @@ import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.codecs.ValueCodec;
-import dev.reknit.runtime.state.touches.StoredViews;
+import dev.reknit.runtime.state.StoredViews;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;

@@ -26,7 +26,7 @@ import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.copy.Declarations;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
-import dev.reknit.runtime.state.touches.Closures;
+import dev.reknit.runtime.state.Closures;
 import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -8,7 +8,7 @@ import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
-import dev.reknit.runtime.state.touches.Touch;
+import dev.reknit.runtime.state.Touch;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;

@@ -6,7 +6,7 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
-import dev.reknit.runtime.state.locks.LockWait;
+import dev.reknit.runtime.state.LockWait;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;

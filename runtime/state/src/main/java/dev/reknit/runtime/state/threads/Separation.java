@@ -11,7 +11,7 @@ import dev.reknit.runtime.state.codecs.Saved;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.threads.LockSections.Section;
-import dev.reknit.runtime.state.touches.Touch;
+import dev.reknit.runtime.state.Touch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
-import dev.reknit.runtime.state.touches.Touch;
+import dev.reknit.runtime.state.Touch;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

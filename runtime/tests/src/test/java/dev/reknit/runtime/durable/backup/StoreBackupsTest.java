@@ -11,13 +11,12 @@ import dev.reknit.runtime.durable.Backups;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.CommandStock;
 import dev.reknit.runtime.durable.Depot;
-import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.RestorePoint;
 import dev.reknit.runtime.durable.RestorePoints;
 import dev.reknit.runtime.durable.Stock;
-import dev.reknit.runtime.durable.StoreBackups;
-import dev.reknit.runtime.durable.StoreRestore;
 import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.durable.history.Moment;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.durable.restore.RestorePointsTest;
 import dev.reknit.runtime.event.StoreCode;
@@ -128,7 +127,7 @@ class StoreBackupsTest {
         SimulatedDisk empty = new SimulatedDisk();
         try (Folder folder = empty.open()) {
             long last =
-                    StoreBackups.restore(backups, any.source(), new StoreBackups.Moment(time, position), folder, null);
+                    StoreBackups.restore(backups, any.source(), new Moment(time, position), folder, null);
             assertThat(last).isLessThanOrEqualTo(position);
             assertThat(Verification.of(folder).flaws()).isEmpty();
         }
@@ -363,10 +362,10 @@ class StoreBackupsTest {
         }
         constructor = CommandStock::new;
         StoreRestore restore = new StoreRestore(backups, first.source(), null).replacing(true);
-        restore.all(new StoreBackups.Moment(LATEST, afterCall), new SimulatedDisk().open());
+        restore.all(new Moment(LATEST, afterCall), new SimulatedDisk().open());
         assertThat(restore.uncertain()).containsExactly(new Identity("stock", "north"));
         Map<String, byte[]> before = disk.files();
-        assertThatThrownBy(() -> restore.all(new StoreBackups.Moment(LATEST, afterUnit), disk.open()))
+        assertThatThrownBy(() -> restore.all(new Moment(LATEST, afterUnit), disk.open()))
                 .hasMessageContaining("was written and pruned between two backups");
         assertThat(disk.files()).usingRecursiveComparison().isEqualTo(before);
     }

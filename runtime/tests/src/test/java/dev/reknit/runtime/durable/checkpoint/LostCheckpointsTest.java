@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.LostObjects;
+import dev.reknit.runtime.durable.pack.Identity;
+import dev.reknit.runtime.durable.backup.LostObjects;
 import dev.reknit.runtime.durable.Stock;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.CheckpointEvent;

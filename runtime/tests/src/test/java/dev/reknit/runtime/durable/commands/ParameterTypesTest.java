@@ -8,7 +8,7 @@ import dev.reknit.FormerNames;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.durable.World;
-import dev.reknit.runtime.encoding.ParameterTypes;
+import dev.reknit.runtime.encoding.types.ParameterTypes;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -12,7 +12,7 @@ import dev.reknit.runtime.durable.PassedOn;
 import dev.reknit.runtime.durable.Stock;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.RecoveryEvent;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.RecordWriter;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreFailedException;

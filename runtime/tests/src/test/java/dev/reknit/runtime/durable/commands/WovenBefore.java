@@ -3,11 +3,11 @@ package dev.reknit.runtime.durable.commands;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.durable.DurableGate;
-import dev.reknit.runtime.encoding.Saveable;
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateWriter;
-import dev.reknit.runtime.journal.JournalGate;
-import dev.reknit.runtime.journal.JournalGate.JournaledCall;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.journal.commands.JournalGate;
+import dev.reknit.runtime.journal.commands.JournalGate.JournaledCall;
 import java.lang.invoke.MethodHandles;
 
 /**

@@ -12,7 +12,7 @@ import dev.reknit.runtime.durable.Purse;
 import dev.reknit.runtime.durable.Stock;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.AtomicEvent;
-import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.RecordWriter;
 import dev.reknit.runtime.store.Store;

@@ -11,7 +11,7 @@ import dev.reknit.runtime.durable.Shelf;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.durable.replica.ReplicaImage;
 import dev.reknit.runtime.durable.restore.RestorePointsTest;
-import dev.reknit.runtime.encoding.GraphMerge;
+import dev.reknit.runtime.encoding.stored.GraphMerge;
 import dev.reknit.runtime.store.ObservedStore;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;

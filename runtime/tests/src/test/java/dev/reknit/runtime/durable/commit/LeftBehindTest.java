@@ -8,7 +8,7 @@ import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.Depot;
 import dev.reknit.runtime.durable.Stock;
-import dev.reknit.runtime.durable.StoreBackups;
+import dev.reknit.runtime.durable.backup.StoreBackups;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.ExtensionEvent;
 import dev.reknit.runtime.event.Fields;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.Notebook;
-import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.durable.history.Moment;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.restore.RestorePointsTest;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;

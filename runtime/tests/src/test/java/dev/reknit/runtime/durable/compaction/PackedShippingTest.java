@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.DurableCopyAudit;
+import dev.reknit.runtime.durable.backup.DurableCopyAudit;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.shipping.Site;
 import dev.reknit.runtime.shipping.Standby;

@@ -4,7 +4,7 @@ import static dev.reknit.runtime.durable.compaction.CompactionScenario.compact;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.Notebook;
 import dev.reknit.runtime.durable.Trolley;
 import dev.reknit.runtime.durable.World;

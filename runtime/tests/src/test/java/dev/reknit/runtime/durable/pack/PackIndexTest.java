@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.launcher.ChildJvm;
-import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.store.DirectAccess;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;

@@ -10,7 +10,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Depot;
-import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.durable.Purse;
 import dev.reknit.runtime.durable.RestorePoint;

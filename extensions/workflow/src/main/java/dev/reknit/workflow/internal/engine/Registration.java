@@ -1,0 +1,29 @@
+package dev.reknit.workflow.internal.engine;
+
+import dev.reknit.workflow.Workflows;
+import java.util.List;
+
+/**
+ * The workflows of one receiver. They can be called as soon as they are registered, but their runs execute in the
+ * background only after {@code resume()}.
+ */
+public final class Registration implements Workflows.Serving {
+    private final List<Served> workflows;
+
+    public Registration(List<Served> workflows) {
+        this.workflows = workflows;
+    }
+
+    /** Lets the engine claim the runs of these workflows. */
+    public void resume() {
+        for (Served each : workflows) {
+            each.resume();
+            each.engine.wake(each.operation.name());
+        }
+    }
+
+    @Override
+    public void close() {
+        Engine.drain(workflows);
+    }
+}

@@ -1,0 +1,76 @@
+package dev.reknit.runtime.state;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Remembers the other durable objects that may still contain an object. For example, an order moves from a durable cart
+ * to a durable archive. The order's {@linkplain dev.reknit.runtime.state mark} can name only one change tracker
+ * ({@link Keeper}), which is now the archive's. The cart might have another reference to the order, so its keeper is
+ * recorded here as a <i>sharer</i>, and is still notified of writes.
+ *
+ * <p>Each sharer is stored with its <i>claim</i>: its own id and the number that it gave to the object, packed as in a
+ * mark. Objects are held weakly and by identity. The caller holds the lock that {@code Keeper} uses for the object.
+ *
+ * <p>This class is separate so that Caffeine is loaded only when an object is first moved or shared.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class Sharers {
+
+    private static final Cache<Object, Map<Long, Long>> CLAIMS =
+            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+
+    private Sharers() {}
+
+    public static void add(Object object, long keeperId, long claim) {
+        Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, any -> new HashMap<>(2)));
+        if (claims.put(keeperId, claim) == null && Integer.bitCount(claims.size()) == 1) {
+            // Drop the claims of keepers that are no longer open, since an object may outlive many keepers. Doing so
+            // only when the size is a power of two spreads the cost.
+            claims.keySet().removeIf(each -> Keeper.open(each) == null);
+        }
+    }
+
+    /** Returns a keeper's claim on an object, or 0 if it has none. */
+    public static long claim(Object object, long keeperId) {
+        Map<Long, Long> claims = CLAIMS.getIfPresent(object);
+        return claims == null ? 0 : claims.getOrDefault(keeperId, 0L);
+    }
+
+    /** Removes a claim, and returns whether others remain. */
+    public static boolean remove(Object object, long keeperId) {
+        Map<Long, Long> claims = CLAIMS.getIfPresent(object);
+        if (claims == null) {
+            return false;
+        }
+        claims.remove(keeperId);
+        if (claims.isEmpty()) {
+            CLAIMS.invalidate(object);
+        }
+        return !claims.isEmpty();
+    }
+
+    /** Returns the keepers that are open, and removes the claims of the others. */
+    public static List<Keeper> of(Object object) {
+        Map<Long, Long> claims = CLAIMS.getIfPresent(object);
+        if (claims == null) {
+            return List.of();
+        }
+        List<Keeper> open = new ArrayList<>(claims.size());
+        for (long id : List.copyOf(claims.keySet())) {
+            Keeper keeper = Keeper.open(id);
+            if (keeper != null) {
+                open.add(keeper);
+            } else {
+                boolean unused = remove(object, id);
+            }
+        }
+        return open;
+    }
+}
