@@ -35,7 +35,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private final WeakReference<ClassLoader> loader;
     private final ClassIndex index = new ClassIndex(this);
     /** The jars and folders from which this loader has defined classes, by URL. */
-    private final Map<String, Place> places = new ConcurrentHashMap<>();
+    private final Map<String, ClassPathEntry> classPathEntries = new ConcurrentHashMap<>();
 
     private final Set<String> wovenAtLoad = ConcurrentHashMap.newKeySet();
     private final RuleFiles rules;
@@ -279,17 +279,17 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         public byte @Nullable [] read(String name) {
             CodeSource source = domain == null ? null : domain.getCodeSource();
             URL location = source == null ? null : source.getLocation();
-            return location == null ? null : owner.place(location).read(name);
+            return location == null ? null : owner.classPathEntry(location).read(name);
         }
     }
 
-    private Place place(URL location) {
+    private ClassPathEntry classPathEntry(URL location) {
         // The key is a string, because URL.equals may query DNS.
         String key = location.toString();
-        Place known = places.get(key);
+        ClassPathEntry known = classPathEntries.get(key);
         if (known == null) {
-            known = Place.at(location);
-            places.put(key, known);
+            known = ClassPathEntry.at(location);
+            classPathEntries.put(key, known);
         }
         return known;
     }

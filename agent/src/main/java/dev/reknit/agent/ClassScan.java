@@ -141,31 +141,31 @@ final class ClassScan {
      */
     private void scan(
             List<File> locations, @Nullable String jarPackage, @Nullable String wholeJarMember, Options options) {
-        List<Place> places = new ArrayList<>();
+        List<ClassPathEntry> classPathEntries = new ArrayList<>();
         List<List<String>> namesByPlace = new ArrayList<>();
         for (File each : locations) {
             if (!scannedFiles.contains(each) && (jarPackage != null || each.isDirectory())) {
-                Place place = Place.at(each);
+                ClassPathEntry classPathEntry = ClassPathEntry.at(each);
                 List<String> covered =
-                        weavableClasses(place, jarPackage == null ? "" : jarPackage, wholeJarMember, options);
-                places.add(place);
+                        weavableClasses(classPathEntry, jarPackage == null ? "" : jarPackage, wholeJarMember, options);
+                classPathEntries.add(classPathEntry);
                 namesByPlace.add(covered);
-                foundOwner = foundOwner || hasOwner(place, covered);
+                foundOwner = foundOwner || hasOwner(classPathEntry, covered);
             }
         }
-        if (foundOwner && !places.isEmpty()) {
-            survey(places, namesByPlace);
+        if (foundOwner && !classPathEntries.isEmpty()) {
+            survey(classPathEntries, namesByPlace);
         }
-        for (Place each : places) {
+        for (ClassPathEntry each : classPathEntries) {
             each.close();
         }
         scannedFiles.addAll(locations);
     }
 
     private static List<String> weavableClasses(
-            Place place, String jarPackage, @Nullable String wholeJarMember, Options options) {
+            ClassPathEntry classPathEntry, String jarPackage, @Nullable String wholeJarMember, Options options) {
         List<String> covered = new ArrayList<>();
-        for (String name : place.classes(jarPackage, wholeJarMember, options)) {
+        for (String name : classPathEntry.classes(jarPackage, wholeJarMember, options)) {
             if (options.covers(name) && !WeavingTransformer.isReknit(name)) {
                 covered.add(name);
             }
@@ -177,13 +177,13 @@ final class ClassScan {
      * Surveys the given classes, and catches any failure. Otherwise the class that is being loaded would stay unwoven,
      * and loading the next class would repeat the scan.
      */
-    private void survey(List<Place> places, List<List<String>> namesByPlace) {
+    private void survey(List<ClassPathEntry> classPathEntries, List<List<String>> namesByPlace) {
         try {
             Survey survey = loader.weaver().survey(loader.index());
             if (survey != null) {
-                for (int i = 0; i < places.size(); i++) {
+                for (int i = 0; i < classPathEntries.size(); i++) {
                     for (String name : namesByPlace.get(i)) {
-                        byte[] classFile = places.get(i).read(name);
+                        byte[] classFile = classPathEntries.get(i).read(name);
                         if (classFile != null) { // A compiler may have deleted the class file in the meantime.
                             survey.add(classFile);
                         }
@@ -197,9 +197,9 @@ final class ClassScan {
         }
     }
 
-    private static boolean hasOwner(Place place, List<String> names) {
+    private static boolean hasOwner(ClassPathEntry classPathEntry, List<String> names) {
         for (String each : names) {
-            byte[] classFile = place.read(each);
+            byte[] classFile = classPathEntry.read(each);
             RawClassFile raw = classFile == null ? null : new RawClassFile(classFile);
             // The first test rules out most classes in one pass over their constants.
             if (raw != null

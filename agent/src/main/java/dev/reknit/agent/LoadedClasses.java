@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 final class LoadedClasses {
     private final Instrumentation jvm;
     private final Options options;
-    private final Outcome outcome;
+    private final WeaveReporter weaveReporter;
     private final AppLoaders appLoaders;
 
-    LoadedClasses(Instrumentation jvm, Options options, Outcome outcome, AppLoaders appLoaders) {
+    LoadedClasses(Instrumentation jvm, Options options, WeaveReporter weaveReporter, AppLoaders appLoaders) {
         this.jvm = jvm;
         this.options = options;
-        this.outcome = outcome;
+        this.weaveReporter = weaveReporter;
         this.appLoaders = appLoaders;
     }
 
@@ -63,7 +63,7 @@ final class LoadedClasses {
                 continue;
             }
             if (each.getName().equals("org.slf4j.LoggerFactory")) {
-                outcome.slf4jUsed(); // The transformer has not seen this class load, and so could not report it.
+                weaveReporter.slf4jUsed(); // The transformer has not seen this class load, and so could not report it.
             } else if (isModifiable(each) && options.covers(each.getName())) {
                 byte[] classFile = classFile(each);
                 if (classFile != null
@@ -101,7 +101,7 @@ final class LoadedClasses {
         try {
             jvm.retransformClasses(type);
         } catch (UnmodifiableClassException | LinkageError | RuntimeException refused) {
-            outcome.refused(
+            weaveReporter.refused(
                     type.getClassLoader(),
                     type.getName(),
                     "the JVM rejected the retransformation: " + refused + "; start the program with -javaagent");

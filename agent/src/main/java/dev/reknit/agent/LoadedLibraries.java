@@ -44,16 +44,16 @@ final class LoadedLibraries {
     }
 
     /** Returns the woven class file, or null if the class stays as it is. */
-    byte @Nullable [] weave(ClassLoader loader, String name, byte[] classFile, Outcome outcome)
+    byte @Nullable [] weave(ClassLoader loader, String name, byte[] classFile, WeaveReporter weaveReporter)
             throws IOException, URISyntaxException {
         String location = Origin.in(loader, name).location();
         // Threads that arrive during a survey repeat it, because waiting with the loader's lock could deadlock.
         if (!location.isEmpty() && !weavers.containsKey(location)) {
-            weavers.putIfAbsent(location, survey(loader, name, outcome));
+            weavers.putIfAbsent(location, survey(loader, name, weaveReporter));
         }
         String first = packages.computeIfAbsent(name.substring(0, name.lastIndexOf('/') + 1), any -> location);
         if (!location.isEmpty() && !first.isEmpty() && !first.equals(location)) {
-            outcome.warn(
+            weaveReporter.warn(
                     loader,
                     name,
                     WeaveCode.LIBRARY_UNWOVEN,
@@ -64,7 +64,7 @@ final class LoadedLibraries {
         return weaver == null ? null : weaver.weave(name, classFile);
     }
 
-    private Optional<LibraryWeaver> survey(ClassLoader loader, String first, Outcome outcome)
+    private Optional<LibraryWeaver> survey(ClassLoader loader, String first, WeaveReporter weaveReporter)
             throws IOException, URISyntaxException {
         Map<String, byte[]> classes = new TreeMap<>();
         List<byte[]> others = new ArrayList<>();
@@ -78,7 +78,7 @@ final class LoadedLibraries {
         });
         String refusal = LibraryWeaver.whyNotWoven(classes.keySet(), appLoader.tracking());
         if (refusal != null) {
-            outcome.warn(loader, first, WeaveCode.LIBRARY_UNWOVEN, "its library is not woven: " + refusal);
+            weaveReporter.warn(loader, first, WeaveCode.LIBRARY_UNWOVEN, "its library is not woven: " + refusal);
             return Optional.empty();
         }
         return Optional.of(new LibraryWeaver(classes, others, classes.keySet(), appLoader.index(), appLoader.java()));

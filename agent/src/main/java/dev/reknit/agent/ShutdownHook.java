@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The shutdown hook: writes the weave report, and publishes the pending events. */
 final class ShutdownHook extends Thread {
-    private final Outcome outcome;
+    private final WeaveReporter weaveReporter;
     private final @Nullable WeaveReport report;
     private final @Nullable Path file;
 
-    ShutdownHook(Outcome outcome, @Nullable WeaveReport report, @Nullable Path file) {
+    ShutdownHook(WeaveReporter weaveReporter, @Nullable WeaveReport report, @Nullable Path file) {
         super(null, null, "reknit-ending", 0, false);
-        this.outcome = outcome;
+        this.weaveReporter = weaveReporter;
         this.report = report;
         this.file = file;
     }
@@ -26,7 +26,7 @@ final class ShutdownHook extends Thread {
         if (report != null && file != null) {
             write(report, file);
         }
-        outcome.end();
+        weaveReporter.end();
     }
 
     private static void write(WeaveReport report, Path file) {

@@ -46,31 +46,31 @@ public final class Startup {
         }
         RuleFiles rules = new RuleFiles(options.rules());
         WeaveReport report = options.report() == null ? null : new WeaveReport();
-        Outcome outcome = new Outcome(new ApplicationLog(options.log()), report, rules, options);
+        WeaveReporter weaveReporter = new WeaveReporter(new ApplicationLog(options.log()), report, rules, options);
         Home home = Gate.class.getClassLoader() == null ? Home.BOOTSTRAP : Home.SYSTEM;
         PlatformClasses platform = new PlatformClasses(rules.everywhere(), home == Home.BOOTSTRAP);
         AppLoaders known = new AppLoaders(rules, options, attached && System.clearProperty(SELF_ATTACHED) == null);
         WeavingTransformer transformer = new WeavingTransformer(
-                options, new Modules(jvm), outcome, new LoaderRewriter(home), known, platform, attached);
+                options, new Modules(jvm), weaveReporter, new LoaderRewriter(home), known, platform, attached);
         LaterClasses.ask(known);
-        Runtime.getRuntime().addShutdownHook(new ShutdownHook(outcome, report, options.report()));
-        LoadedClasses loaded = new LoadedClasses(jvm, options, outcome, known);
+        Runtime.getRuntime().addShutdownHook(new ShutdownHook(weaveReporter, report, options.report()));
+        LoadedClasses loaded = new LoadedClasses(jvm, options, weaveReporter, known);
         if (attached) {
-            outcome.collectLines();
+            weaveReporter.collectLines();
         }
         MockingOrder.register(transformer, known, jvm);
         boolean before = loaded.leaveUntracked();
         loaded.retransformClassLoaders();
         if (attached) {
             loaded.weave(null);
-            System.setProperty(ATTACHED, String.join("\n", outcome.lines()));
+            System.setProperty(ATTACHED, String.join("\n", weaveReporter.lines()));
         } else if (before) {
             // Another agent has already loaded classes of the application, or the AOT cache of Java 24 or newer.
             if (Runtime.version().feature() >= 24) {
-                outcome.hint(". If the JVM uses an AOT cache (-XX:AOTCache), train that cache with the agent");
+                weaveReporter.hint(". If the JVM uses an AOT cache (-XX:AOTCache), train that cache with the agent");
             }
             loaded.weave(ClassLoader.getSystemClassLoader());
-            outcome.hint("");
+            weaveReporter.hint("");
         }
     }
 }

@@ -5,7 +5,7 @@ import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.weaver.LibraryStamp;
 import dev.reknit.weaver.LoaderRewriter;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.Marks;
@@ -34,7 +34,7 @@ final class WeavingTransformer implements ClassFileTransformer {
 
     private final Options options;
     private final Modules modules;
-    private final Outcome outcome;
+    private final WeaveReporter weaveReporter;
     private final LoaderRewriter loaderRewriter;
     private final AppLoaders appLoaders;
     private final PlatformClasses platform;
@@ -45,7 +45,7 @@ final class WeavingTransformer implements ClassFileTransformer {
     WeavingTransformer(
             Options options,
             Modules modules,
-            Outcome outcome,
+            WeaveReporter weaveReporter,
             LoaderRewriter loaderRewriter,
             AppLoaders appLoaders,
             PlatformClasses platform,
@@ -54,7 +54,7 @@ final class WeavingTransformer implements ClassFileTransformer {
         this.platform = platform;
         this.options = options;
         this.modules = modules;
-        this.outcome = outcome;
+        this.weaveReporter = weaveReporter;
         this.loaderRewriter = loaderRewriter;
         this.appLoaders = appLoaders;
     }
@@ -101,7 +101,7 @@ final class WeavingTransformer implements ClassFileTransformer {
             byte[] classFile)
             throws IOException, URISyntaxException {
         if (name.equals("org/slf4j/LoggerFactory")) {
-            outcome.slf4jUsed();
+            weaveReporter.slf4jUsed();
         }
         AppLoader appLoader = appLoaders.of(loader);
         RawClassFile raw = new RawClassFile(classFile);
@@ -140,13 +140,13 @@ final class WeavingTransformer implements ClassFileTransformer {
             return null;
         }
         if (new RawClassFile(classFile).hasTextBeginning("Ldev/reknit/")) {
-            outcome.refused(
+            weaveReporter.refused(
                     loader,
                     name.replace('/', '.'),
                     "uses Reknit, but gets no policies, because the option library selects it; narrow that pattern");
         }
         if (attached || !options.tracking() || !appLoader.seesRuntime()) {
-            outcome.warn(
+            weaveReporter.warn(
                     loader,
                     name,
                     WeaveCode.LIBRARY_UNWOVEN,
@@ -156,7 +156,7 @@ final class WeavingTransformer implements ClassFileTransformer {
         }
         modules.connect(module);
         appLoader.wovenAtLoad(name);
-        return libraries.weave(loader, name, classFile, outcome);
+        return libraries.weave(loader, name, classFile, weaveReporter);
     }
 
     /**
@@ -181,7 +181,7 @@ final class WeavingTransformer implements ClassFileTransformer {
 
     private byte @Nullable [] weave(
             @Nullable Module module, ClassLoader loader, String name, boolean loaded, byte[] classFile) {
-        outcome.connectLog();
+        weaveReporter.connectLog();
         AppLoader appLoader = appLoaders.of(loader);
         // A loaded class cannot gain members, so its policies are inlined, unless it got the members when it loaded.
         boolean inline = loaded && !appLoader.isWovenAtLoad(name);
@@ -189,20 +189,20 @@ final class WeavingTransformer implements ClassFileTransformer {
             modules.connect(module);
             return null;
         }
-        Weaving weaving =
+        WeaveResult weaveResult =
                 inline ? weaveLoaded(appLoader, classFile) : appLoader.weaver().weave(classFile, appLoader.index());
-        outcome.reportProblems(loader, weaving);
-        if (weaving.alreadyWoven()) {
+        weaveReporter.reportProblems(loader, weaveResult);
+        if (weaveResult.alreadyWoven()) {
             modules.connect(module);
             return null;
         }
-        if (weaving.classFile() == null) {
+        if (weaveResult.classFile() == null) {
             return null;
         }
         if (!appLoader.seesRuntime()) {
-            outcome.refused(
+            weaveReporter.refused(
                     loader,
-                    weaving.report().className(),
+                    weaveResult.report().className(),
                     "its class loader, " + loader
                             + ", has its own copy of Reknit's classes, or sees none; let it delegate dev.reknit to"
                             + " its parent first, or start the agent with the program");
@@ -213,10 +213,10 @@ final class WeavingTransformer implements ClassFileTransformer {
             appLoader.wovenAtLoad(name);
         }
         if (appLoaders.isProgramRunning) {
-            SetupException.tolerateIn(weaving.report().className());
+            SetupException.tolerateIn(weaveResult.report().className());
         }
-        outcome.woven(loader, weaving.report());
-        return weaving.classFile();
+        weaveReporter.woven(loader, weaveResult.report());
+        return weaveResult.classFile();
     }
 
     /**
@@ -233,7 +233,7 @@ final class WeavingTransformer implements ClassFileTransformer {
     }
 
     /** Unless the agent was attached, the application has not started, so unsupported methods can be made to throw. */
-    private Weaving weaveLoaded(AppLoader appLoader, byte[] classFile) {
+    private WeaveResult weaveLoaded(AppLoader appLoader, byte[] classFile) {
         return attached
                 ? appLoader.weaver().weaveLoaded(classFile, appLoader.index())
                 : appLoader.weaver().weaveLoadedEarly(classFile, appLoader.index());
@@ -247,19 +247,19 @@ final class WeavingTransformer implements ClassFileTransformer {
         if (refusal != null) {
             // Naming the module yields one line for all its classes.
             String what = module == null ? name.replace('/', '.') : module.getName();
-            outcome.refused(loggingLoader, what, "left as it was: ".concat(refusal));
+            weaveReporter.refused(loggingLoader, what, "left as it was: ".concat(refusal));
             return null;
         }
-        outcome.connectLog();
-        Weaving weaving = loaded
+        weaveReporter.connectLog();
+        WeaveResult weaveResult = loaded
                 ? platform.weaver().weaveLoaded(classFile, platform.index())
                 : platform.weaver().weave(classFile, platform.index());
-        outcome.reportProblems(loggingLoader, weaving);
-        if (weaving.classFile() != null) {
+        weaveReporter.reportProblems(loggingLoader, weaveResult);
+        if (weaveResult.classFile() != null) {
             modules.connect(module);
-            outcome.woven(loggingLoader, weaving.report());
+            weaveReporter.woven(loggingLoader, weaveResult.report());
         }
-        return weaving.classFile();
+        return weaveResult.classFile();
     }
 
     private void refuse(@Nullable ClassLoader loader, String name, Throwable failure) {
@@ -268,7 +268,7 @@ final class WeavingTransformer implements ClassFileTransformer {
             if (isApplication(loader)) {
                 appLoaders.of(loggingLoader).leaveUntracked(name);
             }
-            outcome.refused(
+            weaveReporter.refused(
                     loggingLoader,
                     name.replace('/', '.'),
                     "left as it was, because the weaver failed: " + failure

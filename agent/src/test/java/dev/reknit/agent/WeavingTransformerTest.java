@@ -142,12 +142,12 @@ class WeavingTransformerTest {
     }
 
     private byte[] transform(ClassLoader loader, Class<?> type, Options options) throws IOException {
-        Outcome outcome =
-                new Outcome(new ApplicationLog(LogMode.ON), null, rules, Options.parse(null, new Properties()));
+        WeaveReporter weaveReporter =
+                new WeaveReporter(new ApplicationLog(LogMode.ON), null, rules, Options.parse(null, new Properties()));
         WeavingTransformer transformer = new WeavingTransformer(
                 options,
                 new Modules(null),
-                outcome,
+                weaveReporter,
                 new LoaderRewriter(Home.SYSTEM),
                 known,
                 new PlatformClasses(rules.everywhere(), true),
@@ -157,7 +157,7 @@ class WeavingTransformerTest {
             byte[] classFile = in.readAllBytes();
             return transformer.transform(type.getModule(), loader, name, null, null, classFile);
         } finally {
-            outcome.end();
+            weaveReporter.end();
         }
     }
 }

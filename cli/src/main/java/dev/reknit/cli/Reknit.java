@@ -10,7 +10,7 @@ import dev.reknit.cli.command.CompactCommand;
 import dev.reknit.cli.command.ConsoleCommand;
 import dev.reknit.cli.command.CopyCommand;
 import dev.reknit.cli.command.DiffCommand;
-import dev.reknit.cli.command.DoubtsCommand;
+import dev.reknit.cli.command.InDoubtCommand;
 import dev.reknit.cli.command.EventsCommand;
 import dev.reknit.cli.command.ExportCommand;
 import dev.reknit.cli.command.FilesCommand;
@@ -67,7 +67,7 @@ import picocli.CommandLine.ScopeType;
             LogCommand.class,
             DiffCommand.class,
             HoldersCommand.class,
-            DoubtsCommand.class,
+            InDoubtCommand.class,
             RunsCommand.class,
             VerifyCommand.class,
             CheckCommand.class,

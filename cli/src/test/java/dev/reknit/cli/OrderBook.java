@@ -95,9 +95,9 @@ public final class OrderBook implements Tracked, Saveable {
         latest.add(item);
         UndoLog log = UndoLog.current();
         if (log != null && !log.isSaved(reknit$stamp)) {
-            log.begin(1, 3);
+            log.beginEntry(1, 3);
             log.put(volume);
-            log.end(this, 1, reknit$stamp);
+            log.endEntry(this, 1, reknit$stamp);
             reknit$stamp = log.epoch();
         }
         volume += amount;

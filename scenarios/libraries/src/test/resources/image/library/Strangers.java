@@ -10,7 +10,7 @@ public final class Strangers {
     }
 
     public static IntSupplier objectThatKeeps(int[] cells) {
-        return new Keeper(cells);
+        return new ChangeTracker(cells);
     }
 
     public static IntSupplier lambdaThatKeeps(int[] cells) {
@@ -30,7 +30,7 @@ public final class Strangers {
         }
     }
 
-    private record Keeper(int[] cells) implements IntSupplier {
+    private record ChangeTracker(int[] cells) implements IntSupplier {
         @Override
         public int getAsInt() {
             return ++cells[0];

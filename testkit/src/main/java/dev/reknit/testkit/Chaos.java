@@ -44,7 +44,7 @@ public final class Chaos {
 
     /** Selects all guarded methods. Pools are selected only by their interface or field. */
     public Faults everywhere() {
-        return new Faults(this, new Place(null, null, null));
+        return new Faults(this, new FaultTarget(null, null, null));
     }
 
     /**
@@ -52,7 +52,7 @@ public final class Chaos {
      * the members of its pools.
      */
     public Faults in(Class<?> type) {
-        return new Faults(this, new Place(type, null, null));
+        return new Faults(this, new FaultTarget(type, null, null));
     }
 
     /**
@@ -66,7 +66,7 @@ public final class Chaos {
             throw new IllegalArgumentException("\"" + name + "\" in " + type.getName()
                     + "; allowed: the name of a method without its parameters, or of a guard");
         }
-        return new Faults(this, new Place(type, name, null));
+        return new Faults(this, new FaultTarget(type, name, null));
     }
 
     /** Returns the number of attempts that faults have hit. */
@@ -101,19 +101,19 @@ public final class Chaos {
 
     /** Counts an attempt, and returns its invoker with the faults that apply to it. */
     Invoker strike(List<Fault> meant, Guarded method, Invoker attempt) {
-        Strike strike = null;
+        FaultEffect faultEffect = null;
         for (Fault each : meant) {
             if (each.strikes(random)) {
-                strike = each.addTo(strike == null ? Strike.NONE : strike);
+                faultEffect = each.addTo(faultEffect == null ? FaultEffect.NONE : faultEffect);
             }
         }
-        if (strike == null) {
+        if (faultEffect == null) {
             return attempt;
         }
         struck.incrementAndGet();
         return method.asynchronous()
-                ? strike.later(attempt, environment)
-                : strike.now(attempt, environment, hanging, method.site());
+                ? faultEffect.later(attempt, environment)
+                : faultEffect.now(attempt, environment, hanging, method.site());
     }
 
     /** Returns the faults that matched no called method. */

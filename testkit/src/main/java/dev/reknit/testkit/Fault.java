@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 
 /** One installed fault: its effect, and the attempts that it applies to. Counts the attempts. Thread-safe. */
 final class Fault {
-    private final Place place;
+    private final FaultTarget faultTarget;
     private final Faults.Plan plan;
     private final Effect effect;
     private final AtomicInteger attempts = new AtomicInteger();
@@ -15,28 +15,28 @@ final class Fault {
 
     /** The effect of a fault, which is added to the combined effect of other faults on the same attempt. */
     interface Effect {
-        Strike on(Strike strike);
+        FaultEffect on(FaultEffect faultEffect);
     }
 
-    Fault(Place place, Faults.Plan plan, Effect effect) {
-        this.place = place;
+    Fault(FaultTarget faultTarget, Faults.Plan plan, Effect effect) {
+        this.faultTarget = faultTarget;
         this.plan = plan;
         this.effect = effect;
     }
 
     boolean isFor(Guarded method, Class<?> bean) {
-        boolean meant = place.hasMethod(method, bean);
+        boolean meant = faultTarget.hasMethod(method, bean);
         matched |= meant;
         return meant;
     }
 
     boolean isForPool(PooledMethod method, Class<?> type) {
-        return place.hasPool(method, type);
+        return faultTarget.hasPool(method, type);
     }
 
     /** Returns whether the fault applies to a member that its pool is about to call. */
     boolean isForMember(String id) {
-        boolean meant = place.hasMember(id);
+        boolean meant = faultTarget.hasMember(id);
         if (meant) {
             matched = true;
         }
@@ -53,12 +53,12 @@ final class Fault {
         return plan.strikes(attempts.incrementAndGet(), random.nextDouble());
     }
 
-    Strike addTo(Strike strike) {
-        return effect.on(strike);
+    FaultEffect addTo(FaultEffect faultEffect) {
+        return effect.on(faultEffect);
     }
 
     @Override
     public String toString() {
-        return place.toString();
+        return faultTarget.toString();
     }
 }

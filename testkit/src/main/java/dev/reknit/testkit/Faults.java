@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  */
 public final class Faults {
     private final Chaos chaos;
-    private final Place place;
+    private final FaultTarget faultTarget;
     private final Plan plan;
 
     /** Decides whether a fault applies to an attempt. */
@@ -26,19 +26,19 @@ public final class Faults {
         boolean strikes(int number, double chance);
     }
 
-    Faults(Chaos chaos, Place place) {
-        this(chaos, place, (number, chance) -> true);
+    Faults(Chaos chaos, FaultTarget faultTarget) {
+        this(chaos, faultTarget, (number, chance) -> true);
     }
 
-    private Faults(Chaos chaos, Place place, Plan plan) {
+    private Faults(Chaos chaos, FaultTarget faultTarget, Plan plan) {
         this.chaos = chaos;
-        this.place = place;
+        this.faultTarget = faultTarget;
         this.plan = plan;
     }
 
     /** Selects only the attempts on the pool member with an id, as events and {@code Pool} show it. */
     public Faults member(String id) {
-        return new Faults(chaos, new Place(place.type(), place.name(), id), plan);
+        return new Faults(chaos, new FaultTarget(faultTarget.type(), faultTarget.name(), id), plan);
     }
 
     /** Selects the given number of initial attempts. */
@@ -68,13 +68,13 @@ public final class Faults {
 
     /** Fails each selected attempt, or its stage, with a new exception from the supplier. */
     public void fail(Supplier<? extends Throwable> failure) {
-        put(strike -> strike.failing(failure.get()));
+        put(faultEffect -> faultEffect.failing(failure.get()));
     }
 
     /** Delays each selected attempt by zero or more before the body runs. */
     public void delay(Duration by) {
         require(!by.isNegative(), "delay(" + by + ")", "0 or more");
-        put(strike -> strike.later(by.toNanos()));
+        put(faultEffect -> faultEffect.later(by.toNanos()));
     }
 
     /**
@@ -83,15 +83,15 @@ public final class Faults {
      * {@link AssertionError}.
      */
     public void hang() {
-        put(Strike::hanging);
+        put(FaultEffect::hanging);
     }
 
     private Faults when(Plan more) {
-        return new Faults(chaos, place, more);
+        return new Faults(chaos, faultTarget, more);
     }
 
     private void put(Fault.Effect effect) {
-        chaos.add(new Fault(place, plan, effect));
+        chaos.add(new Fault(faultTarget, plan, effect));
     }
 
     private static void require(boolean allowed, String found, String values) {

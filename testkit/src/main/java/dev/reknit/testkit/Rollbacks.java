@@ -1,6 +1,6 @@
 package dev.reknit.testkit;
 
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ public final class Rollbacks {
      * @throws IllegalStateException if called within another such assertion
      */
     public static void assertRollsBack(Call call) {
-        Consumer<@Nullable Throwable> ending = Verification.beginRollbackTrial();
+        Consumer<@Nullable Throwable> ending = VerificationMode.beginRollbackTrial();
         Throwable thrown = null;
         try {
             call.run();

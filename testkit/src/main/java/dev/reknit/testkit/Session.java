@@ -2,7 +2,7 @@ package dev.reknit.testkit;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FaultInjection;
-import dev.reknit.runtime.Leasing;
+import dev.reknit.runtime.PermitSource;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PooledMethod;
@@ -11,7 +11,7 @@ import dev.reknit.runtime.States;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.time.Watch;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +93,7 @@ final class Session {
 
     void verify(boolean withFallbacks) {
         verification =
-                Verification.enable(environment, withFallbacks ? Verification.Level.ON : Verification.Level.STRICT);
+                VerificationMode.enable(environment, withFallbacks ? VerificationMode.Level.ON : VerificationMode.Level.STRICT);
     }
 
     /**
@@ -156,7 +156,7 @@ final class Session {
         if (attempts > 0) {
             left.add(attempts + " attempts that still run on worker threads: let them finish");
         }
-        for (States.Entry<Leasing> each : environment.states().leasing()) {
+        for (States.Entry<PermitSource> each : environment.states().leasing()) {
             left.add(each.state().leased() + " permits of " + each
                     + " that were not released: finish the calls that hold them");
         }

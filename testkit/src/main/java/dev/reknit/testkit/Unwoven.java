@@ -1,6 +1,6 @@
 package dev.reknit.testkit;
 
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.MissingWeaving;
 import java.io.BufferedInputStream;
@@ -65,11 +65,11 @@ final class Unwoven extends Throwable {
             if (BY_ASPECTJ.stream().anyMatch(each.getName()::contains)) {
                 return false;
             }
-            Declared declared = Declared.of(each);
-            if (declared.isWoven()) {
+            AnnotationLookup annotationLookup = AnnotationLookup.of(each);
+            if (annotationLookup.isWoven()) {
                 return false;
             }
-            annotated |= declared.isGuarded();
+            annotated |= annotationLookup.isGuarded();
         }
         return annotated
                 && Arrays.stream(type.getDeclaredFields())

@@ -137,9 +137,9 @@ final class BuildTracking implements TrackingDecisions.Scope {
         for (String each : names) {
             byte[] classFile = index.read(each);
             if (classFile != null && weaver().mayConcern(classFile, index::passesOnAnnotations)) {
-                Weaving weaving = weaver().weave(classFile, index);
-                if (weaving.alreadyWoven() || weaving.classFile() != null) {
-                    woven.add(weaving.classFile() == null ? classFile : weaving.classFile());
+                WeaveResult weaveResult = weaver().weave(classFile, index);
+                if (weaveResult.alreadyWoven() || weaveResult.classFile() != null) {
+                    woven.add(weaveResult.classFile() == null ? classFile : weaveResult.classFile());
                 }
             }
         }
@@ -197,9 +197,9 @@ final class BuildTracking implements TrackingDecisions.Scope {
         if (!weaver.mayConcern(classFile, index::passesOnAnnotations) && weaver.letPass(name)) {
             return false;
         }
-        Weaving weaving = weaver.weave(classFile, index);
-        return weaving.classFile() != null
-                || weaving.report().problems().stream().anyMatch(each -> each.severity() == Severity.ERROR);
+        WeaveResult weaveResult = weaver.weave(classFile, index);
+        return weaveResult.classFile() != null
+                || weaveResult.report().problems().stream().anyMatch(each -> each.severity() == Severity.ERROR);
     }
 
     @Override

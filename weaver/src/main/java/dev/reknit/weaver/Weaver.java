@@ -18,7 +18,7 @@ import dev.reknit.weaver.select.PolicyAnnotation;
 import dev.reknit.weaver.select.Rules;
 import dev.reknit.weaver.select.Selection;
 import dev.reknit.weaver.select.StateRefusals;
-import dev.reknit.weaver.track.FrontFields;
+import dev.reknit.weaver.track.ProxyFieldAccesses;
 import dev.reknit.weaver.track.HelperRewriter;
 import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackedNest;
@@ -190,7 +190,7 @@ public final class Weaver {
      * @param index finds the classes that this one names
      * @throws ClassFileException if the class file cannot be read, or is too large once woven; nothing has changed then
      */
-    public Weaving weave(byte[] classFile, ClassIndex index) {
+    public WeaveResult weave(byte[] classFile, ClassIndex index) {
         ClassModel type = index.whole(classFile);
         if (type.otherFormat().isPresent()) {
             return rejectWoven(type);
@@ -212,25 +212,25 @@ public final class Weaver {
             byte[] rewritten = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index, knownSteps());
             woven = rewritten == null ? woven : rewritten;
         }
-        return new Weaving(woven, /* alreadyWoven= */ false, report(plan, classFile, nest, index));
+        return new WeaveResult(woven, /* alreadyWoven= */ false, report(plan, classFile, nest, index));
     }
 
     /** Reports a class that another release has woven. It stays as it is, and the runtime rejects its first use. */
-    private Weaving rejectWoven(ClassModel type) {
+    private WeaveResult rejectWoven(ClassModel type) {
         letPass(type.name());
         String mismatch = WeavingFormat.mismatch(type.otherFormat().orElseThrow());
         Problem error = Problem.at(type.binaryName(), Problem.Severity.ERROR, mismatch);
-        return new Weaving(
+        return new WeaveResult(
                 null, /* alreadyWoven= */ false, new ClassReport(type.binaryName(), List.of(), List.of(error)));
     }
 
     /** Reports a class that is already woven. It stays as it is, but still affects the decisions on other classes. */
-    private Weaving acceptWoven(ClassModel type, ClassPlan requested, byte[] classFile, ClassIndex index) {
+    private WeaveResult acceptWoven(ClassModel type, ClassPlan requested, byte[] classFile, ClassIndex index) {
         if (tracking != null) {
             tracking.registerWoven(type);
         }
         ClassPlan plan = scheduleHelpers(requested, classFile, index);
-        return new Weaving(null, /* alreadyWoven= */ true, report(plan, classFile, /* nest= */ null, index));
+        return new WeaveResult(null, /* alreadyWoven= */ true, report(plan, classFile, /* nest= */ null, index));
     }
 
     /**
@@ -243,7 +243,7 @@ public final class Weaver {
             selected = selected.refusingOnlyForData();
         }
         // Drop @Redundant from the class if code may access a field of its stateless proxy.
-        ClassPlan checked = FrontFields.checked(selected, classFile, index);
+        ClassPlan checked = ProxyFieldAccesses.checked(selected, classFile, index);
         // Empty the plan if AspectJ has already woven the class.
         return LeftToAspectJ.unless(classFile, checked);
     }
@@ -367,7 +367,7 @@ public final class Weaver {
      * @param index finds the classes that this one names
      * @throws ClassFileException if the class file cannot be read, or is too large once woven; nothing has changed then
      */
-    public Weaving weaveLoaded(byte[] classFile, ClassIndex index) {
+    public WeaveResult weaveLoaded(byte[] classFile, ClassIndex index) {
         return weaveLoaded(classFile, index, /* inUse= */ true);
     }
 
@@ -375,21 +375,21 @@ public final class Weaver {
      * Like {@link #weaveLoaded(byte[], ClassIndex)}, but for use before the application has started. No work is in
      * progress yet, so annotated methods whose policies are impossible are rewritten to throw.
      */
-    public Weaving weaveLoadedEarly(byte[] classFile, ClassIndex index) {
+    public WeaveResult weaveLoadedEarly(byte[] classFile, ClassIndex index) {
         return weaveLoaded(classFile, index, /* inUse= */ false);
     }
 
-    private Weaving weaveLoaded(byte[] classFile, ClassIndex index, boolean inUse) {
+    private WeaveResult weaveLoaded(byte[] classFile, ClassIndex index, boolean inUse) {
         ClassModel type = index.whole(classFile);
         if (type.isWoven()) {
-            return new Weaving(null, /* alreadyWoven= */ true, reportLoaded(plan(type, classFile, index), index));
+            return new WeaveResult(null, /* alreadyWoven= */ true, reportLoaded(plan(type, classFile, index), index));
         }
         // A loaded class cannot gain members. So it stays untracked even if letPass objects, and keeps only the
         // policies that need no members.
         letPass(type.name());
         ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse, index);
         byte[] woven = plan.isEmpty() ? null : LoadedRewriter.rewrite(classFile, plan, index);
-        return new Weaving(woven, /* alreadyWoven= */ false, reportLoaded(plan, index));
+        return new WeaveResult(woven, /* alreadyWoven= */ false, reportLoaded(plan, index));
     }
 
     private ClassReport reportLoaded(ClassPlan plan, ClassIndex index) {

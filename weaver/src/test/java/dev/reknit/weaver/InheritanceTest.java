@@ -32,7 +32,7 @@ class InheritanceTest {
         return Weaver.standard().mayConcern(RefusalsTest.classFile(type), index::passesOnAnnotations);
     }
 
-    private static Weaving weave(Class<?> type) throws IOException {
+    private static WeaveResult weave(Class<?> type) throws IOException {
         return Weaver.standard().weave(RefusalsTest.classFile(type), INDEX);
     }
 
@@ -79,16 +79,16 @@ class InheritanceTest {
 
     @Test
     void loadedClass_inheritsToo() throws IOException {
-        Weaving weaving = Weaver.standard().weaveLoaded(RefusalsTest.classFile(Heirs.Heir.class), INDEX);
-        assertThat(weaving.classFile()).isNotNull();
-        assertThat(weaving.report().guards()).hasSize(2);
+        WeaveResult weaveResult = Weaver.standard().weaveLoaded(RefusalsTest.classFile(Heirs.Heir.class), INDEX);
+        assertThat(weaveResult.classFile()).isNotNull();
+        assertThat(weaveResult.report().guards()).hasSize(2);
     }
 
     @Test
     void inheritedValueOutOfRange_isReportedAtItsDeclaration_andTheSubclassIsNotGuarded() throws IOException {
-        Weaving weaving = weave(Heirs.HeirOfWrong.class);
-        assertThat(weaving.report().guards()).isEmpty();
-        assertThat(weaving.report().problems())
+        WeaveResult weaveResult = weave(Heirs.HeirOfWrong.class);
+        assertThat(weaveResult.report().guards()).isEmpty();
+        assertThat(weaveResult.report().problems())
                 .singleElement()
                 .isEqualTo(weave(Heirs.Wrong.class).report().problems().get(0))
                 .satisfies(each -> assertThat(each.className()).isEqualTo(Heirs.Wrong.class.getName()));
@@ -96,9 +96,9 @@ class InheritanceTest {
 
     @Test
     void containerGeneratedClass_isNotWoven() throws IOException {
-        Weaving weaving = weave(Heirs.Base$$Proxy.class);
-        assertThat(weaving.classFile()).isNull();
-        assertThat(weaving.report().problems()).isEmpty();
+        WeaveResult weaveResult = weave(Heirs.Base$$Proxy.class);
+        assertThat(weaveResult.classFile()).isNull();
+        assertThat(weaveResult.report().problems()).isEmpty();
     }
 
     @Test
@@ -109,9 +109,9 @@ class InheritanceTest {
 
     @Test
     void containerGeneratedClassWithAnnotations_isNotWovenAndCausesAWarning() throws IOException {
-        Weaving weaving = weave(Heirs.Copied$$Proxy.class);
-        assertThat(weaving.classFile()).isNull();
-        assertThat(weaving.report().problems())
+        WeaveResult weaveResult = weave(Heirs.Copied$$Proxy.class);
+        assertThat(weaveResult.classFile()).isNull();
+        assertThat(weaveResult.report().problems())
                 .singleElement()
                 .satisfies(each -> assertThat(each.line())
                         .endsWith(

@@ -82,8 +82,8 @@ class RefusalsTest {
 
     @Test
     void methodWithoutBodyOrWithForeignStage_isRejected() throws IOException {
-        Weaving weaving = Weaver.standard().weave(classFile(Bodiless.class), index());
-        assertThat(lines(weaving))
+        WeaveResult weaveResult = Weaver.standard().weave(classFile(Bodiless.class), index());
+        assertThat(lines(weaveResult))
                 .containsExactly(
                         "RefusalsTest$Bodiless.state(): @Checkpointed: an abstract method has no body to guard;"
                                 + " annotate the methods that implement it",
@@ -91,18 +91,18 @@ class RefusalsTest {
                                 + " annotate a method that calls it",
                         "RefusalsTest$Bodiless.stage(): @Retry: it returns dev.reknit.weaver.RefusalsTest$OwnFuture,"
                                 + " which Reknit cannot create; let it return CompletionStage or CompletableFuture");
-        assertThat(weaving.report().problems()).allMatch(each -> each.severity() == Problem.Severity.ERROR);
-        assertThat(guarded(weaving)).containsExactly("fine()");
+        assertThat(weaveResult.report().problems()).allMatch(each -> each.severity() == Problem.Severity.ERROR);
+        assertThat(guarded(weaveResult)).containsExactly("fine()");
     }
 
     @Test
     void classAnnotation_coveredMethodThatCannotBeGuarded_isAnError() throws IOException {
-        Weaving weaving = Weaver.standard().weave(classFile(ByClass.class), index());
-        assertThat(lines(weaving))
+        WeaveResult weaveResult = Weaver.standard().weave(classFile(ByClass.class), index());
+        assertThat(lines(weaveResult))
                 .containsExactly("RefusalsTest$ByClass.stage(): @Retry: it returns"
                         + " dev.reknit.weaver.RefusalsTest$OwnFuture, which Reknit cannot create;"
                         + " let it return CompletionStage or CompletableFuture");
-        assertThat(weaving.report().problems()).allMatch(each -> each.severity() == Problem.Severity.ERROR);
+        assertThat(weaveResult.report().problems()).allMatch(each -> each.severity() == Problem.Severity.ERROR);
     }
 
     @Test
@@ -141,8 +141,8 @@ class RefusalsTest {
 
     @Test
     void loadedClass_rejectsChangesThatTheJvmForbids() throws IOException {
-        Weaving weaving = Weaver.standard().weaveLoaded(classFile(Loaded.class), index());
-        assertThat(lines(weaving))
+        WeaveResult weaveResult = Weaver.standard().weaveLoaded(classFile(Loaded.class), index());
+        assertThat(lines(weaveResult))
                 .containsExactly(
                         "RefusalsTest$Loaded.stage(): @Retry: not possible in a loaded class: its attempts begin"
                                 + " on other threads, which requires an additional method" + CURE,
@@ -152,7 +152,7 @@ class RefusalsTest {
                                 + " run on another thread, which requires an additional method" + CURE,
                         "RefusalsTest$Loaded.any: @Redundant: not possible in a loaded class: existing objects"
                                 + " have already initialized this field" + CURE);
-        assertThat(guarded(weaving)).containsExactly("exclusiveState()");
+        assertThat(guarded(weaveResult)).containsExactly("exclusiveState()");
     }
 
     @Test
@@ -181,14 +181,14 @@ class RefusalsTest {
         return writer.toByteArray();
     }
 
-    private static List<String> lines(Weaving weaving) {
-        return weaving.report().problems().stream()
+    private static List<String> lines(WeaveResult weaveResult) {
+        return weaveResult.report().problems().stream()
                 .map(each -> each.line().replaceFirst("^dev\\.reknit\\.weaver\\.", ""))
                 .toList();
     }
 
-    private static List<String> guarded(Weaving weaving) {
-        return weaving.report().guards().stream().map(each -> each.member()).toList();
+    private static List<String> guarded(WeaveResult weaveResult) {
+        return weaveResult.report().guards().stream().map(each -> each.member()).toList();
     }
 
     private static ClassIndex index() {

@@ -40,10 +40,10 @@ class UnnoticedTest {
     @Test
     void instructionsCountedForCoverage_matchTheOriginal() throws IOException {
         byte[] classFile = RefusalsTest.classFile(Unnoticed.Measured.class);
-        Weaving weaving =
+        WeaveResult weaveResult =
                 Weaver.standard().weave(classFile, ClassIndex.of(getClass().getClassLoader()));
 
-        assertThat(counted(weaving.classFile()))
+        assertThat(counted(weaveResult.classFile()))
                 .hasSizeGreaterThan(5)
                 .containsExactlyInAnyOrderElementsOf(counted(classFile));
     }

@@ -40,8 +40,8 @@ class WovenLoader extends ClassLoader {
     private Class<?> define(String name) throws ClassNotFoundException {
         byte[] classFile = classFile(name);
         ClassIndex index = ClassIndex.of(getParent());
-        Weaving weaving = asLoaded ? weaver.weaveLoaded(classFile, index) : weaver.weave(classFile, index);
-        byte[] woven = weaving.classFile() == null ? classFile : weaving.classFile();
+        WeaveResult weaveResult = asLoaded ? weaver.weaveLoaded(classFile, index) : weaver.weave(classFile, index);
+        byte[] woven = weaveResult.classFile() == null ? classFile : weaveResult.classFile();
         return defineClass(name, woven, 0, woven.length);
     }
 

@@ -5,7 +5,7 @@ import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.rules.RuleBook;
@@ -84,10 +84,10 @@ public final class SelfAttach implements Consumer<List<Path>> {
      * Returns whether a class still needs weaving. Errors count too, because this weaver does not track changes and
      * therefore reports errors for a durable class.
      */
-    private static boolean isUnwoven(Weaving weaving) {
-        return !weaving.alreadyWoven()
-                && (weaving.classFile() != null
-                        || weaving.report().problems().stream().anyMatch(each -> each.severity() == Severity.ERROR));
+    private static boolean isUnwoven(WeaveResult weaveResult) {
+        return !weaveResult.alreadyWoven()
+                && (weaveResult.classFile() != null
+                        || weaveResult.report().problems().stream().anyMatch(each -> each.severity() == Severity.ERROR));
     }
 
     private static void attach() throws IOException, InterruptedException {

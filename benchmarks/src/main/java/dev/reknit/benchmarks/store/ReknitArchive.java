@@ -38,7 +38,7 @@ final class ReknitArchive implements Archive {
                 table, (type, bytes, length) -> output.add(type, buffer -> buffer.put(bytes, 0, length)));
         encoding.root(parcels);
         encoding.finish();
-        table.keeper().retire();
+        table.changeTracker().retire();
     }
 
     @Override

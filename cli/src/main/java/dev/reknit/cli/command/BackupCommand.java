@@ -5,7 +5,7 @@ import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.location.ClusterFiles;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.RepositoryArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
@@ -127,7 +127,7 @@ public final class BackupCommand implements Callable<Integer> {
                             ? "--max-rate: allowed: 0 for no limit, or more"
                             : "--name: " + name + " would be mistaken for the number of a backup; add a letter");
         }
-        StorePlace place = new StorePlace(source);
+        StoreLocation place = new StoreLocation(source);
         Path path = place.pathIfAny();
         if (path != null && !Files.exists(path)) {
             throw new CannotException("There is no " + source + ".");
@@ -139,8 +139,8 @@ public final class BackupCommand implements Callable<Integer> {
         if (path != null) {
             warnOfExclusionsThroughLink(path);
         }
-        Collection<StorePlace> objects = place.objects().values();
-        Collection<StorePlace> sources = objects.isEmpty() ? List.of(place) : objects;
+        Collection<StoreLocation> objects = place.objects().values();
+        Collection<StoreLocation> sources = objects.isEmpty() ? List.of(place) : objects;
         if (existing) {
             arguments.openToRead(target).close();
         }
@@ -153,7 +153,7 @@ public final class BackupCommand implements Callable<Integer> {
         try (BackupRepository backups = arguments.create(target, known.id()).labelSources(label);
                 WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json || objects.isEmpty())) {
             Runnable counted = progress.counting("backed up", objects.size());
-            for (StorePlace each : sources) {
+            for (StoreLocation each : sources) {
                 progress.beforeOutput();
                 backUp(backups, each, retention);
                 counted.run();
@@ -190,7 +190,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private void backUp(BackupRepository backups, StorePlace place, @Nullable Retention retention) throws IOException {
+    private void backUp(BackupRepository backups, StoreLocation place, @Nullable Retention retention) throws IOException {
         long begun = System.nanoTime();
         Backup backup;
         try (WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
@@ -217,20 +217,20 @@ public final class BackupCommand implements Callable<Integer> {
         report(backup, deleted, System.nanoTime() - begun);
     }
 
-    private static Backup backUpStore(BackupRepository backups, StorePlace place, BackupOptions options)
+    private static Backup backUpStore(BackupRepository backups, StoreLocation place, BackupOptions options)
             throws IOException {
         try (Folder store = place.openToRead()) {
             return backups.backUpStore(store, options);
         }
     }
 
-    private void preview(Collection<StorePlace> sources, @Nullable Retention retention, String knownId)
+    private void preview(Collection<StoreLocation> sources, @Nullable Retention retention, String knownId)
             throws IOException {
         List<Backup> expiring = new ArrayList<>();
         try (BackupRepository backups =
                 BackupRepository.open(target.read(""), RepositoryArguments.orNone(arguments.keys()))) {
             backups.labelSources(label).expect(knownId);
-            for (StorePlace each : sources) {
+            for (StoreLocation each : sources) {
                 try (Folder database = each.pathIfAny() == null ? each.openToRead() : null) {
                     String own = database == null ? backups.sourceOf(each.path()) : backups.sourceOf(database);
                     expiring.addAll(retention == null ? List.of() : backups.expiring(retention, own));

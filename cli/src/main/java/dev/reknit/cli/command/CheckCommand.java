@@ -6,7 +6,7 @@ import dev.reknit.cli.location.ApplicationClasses;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.repair.StoreRestoration;
 import dev.reknit.cli.text.Texts;
@@ -139,10 +139,10 @@ public final class CheckCommand implements Callable<Integer> {
             throws IOException {
         RecoveryCheck check = new RecoveryCheck(build.durable(), build::durable, storeName(), report);
         KeyProvider keys = RepositoryArguments.orNone(arguments.keys());
-        StorePlace place = arguments.place();
+        StoreLocation place = arguments.place();
         BackupTarget repository = RepositoryArguments.at(place);
         if (repository != null) {
-            place = new StorePlace(scratch);
+            place = new StoreLocation(scratch);
             restore(repository, place, progress);
         } else if (choice.isExplicit() || choice.moment() != null) {
             throw new CannotException("--backup and --at select a backup, but " + place + " is not a repository.");
@@ -175,7 +175,7 @@ public final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    private void restore(BackupTarget repository, StorePlace to, WorkProgress progress) throws IOException {
+    private void restore(BackupTarget repository, StoreLocation to, WorkProgress progress) throws IOException {
         try (BackupRepository backups = RepositoryArguments.openToRead(repository, arguments.keys())) {
             List<Backup> all = choice.candidates(backups);
             Backup backup = choice.last(backups, all);

@@ -7,7 +7,7 @@ import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.KeyArguments;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.RepositoryArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.console.ConsoleServer;
 import dev.reknit.runtime.durable.backup.BackupTarget;
 import java.io.IOException;
@@ -71,7 +71,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         ConsoleOptions options = new ConsoleOptions(keys.keys(), keys.forCommand(), backups, withValues);
         try (ConsoleSession session = subject.matches("\\d{1,18}")
                         ? new ConsoleSession(new ConsoleProgram(Long.parseLong(subject)), options)
-                        : new ConsoleSession(new StorePlace(subject), options);
+                        : new ConsoleSession(new StoreLocation(subject), options);
                 ConsoleServer server = new ConsoleServer(port, session.endpoints())) {
             spec.commandLine().getErr().println("Open this address in a browser. Ctrl-C stops the console.");
             spec.commandLine().getErr().flush();

@@ -5,11 +5,11 @@ import dev.reknit.cli.copy.Inventory;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.FindingsReport;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -64,7 +64,7 @@ public final class CopyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        StorePlace to = new StorePlace(target);
+        StoreLocation to = new StoreLocation(target);
         arguments.warnOfCluster(arguments.place());
         Copier.Result copy;
         try (WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json)) {
@@ -85,7 +85,7 @@ public final class CopyCommand implements Callable<Integer> {
         return ExitCode.FOUND;
     }
 
-    private static String asText(StorePlace to, Copier.Result copy) {
+    private static String asText(StoreLocation to, Copier.Result copy) {
         String heading = (copy.isNew() ? "copied to " : "already copied to ") + to + ": ";
         Inventory inventory = copy.inventory();
         if (inventory == null) {
@@ -107,12 +107,12 @@ public final class CopyCommand implements Callable<Integer> {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    private static Map<String, Object> asMap(StorePlace to, Copier.Result copy) {
+    private static Map<String, Object> asMap(StoreLocation to, Copier.Result copy) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("copy", to.toString());
         map.put("shared", copy.files() == null);
         if (copy.files() != null) {
-            Verification found = copy.files().verification();
+            StoreVerification found = copy.files().verification();
             map.put("first", found.first());
             map.put("last", found.last());
             map.put(

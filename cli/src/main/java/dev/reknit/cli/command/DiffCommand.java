@@ -3,7 +3,7 @@ package dev.reknit.cli.command;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Checkpoint;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.ObjectState;
 import dev.reknit.cli.inspect.PointInTime;
 import dev.reknit.cli.inspect.StoredObject;
@@ -84,14 +84,14 @@ public final class DiffCommand implements Callable<Integer> {
                     spec.commandLine(), "Give either --from or --from-at, and either --to or --to-at");
         }
         try (Store store = object.view()) {
-            Holdings holdings = Holdings.of(store, toAt != null);
-            StoredObject holding = object.one(holdings);
+            StoreInventory inventory = StoreInventory.of(store, toAt != null);
+            StoredObject holding = object.one(inventory);
             ObjectState later = to == null
-                    ? ObjectState.at(store, holdings, holding, toAt == null ? PointInTime.NEWEST : toAt)
+                    ? ObjectState.at(store, inventory, holding, toAt == null ? PointInTime.NEWEST : toAt)
                     : ObjectState.of(store, holding, holding.checkpoint(to));
             ObjectState earlier = fromAt == null
                     ? ObjectState.of(store, holding, from == null ? before(holding, later) : holding.checkpoint(from))
-                    : ObjectState.at(store, holdings, holding, fromAt);
+                    : ObjectState.at(store, inventory, holding, fromAt);
             compare(StatePaths.of(earlier.state(), depth), StatePaths.of(later.state(), depth));
             report(holding, earlier, later);
         }

@@ -2,12 +2,12 @@ package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.ExitCode;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.ObjectState;
 import dev.reknit.cli.inspect.PointInTime;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.pack.Identity;
@@ -92,7 +92,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
-        StorePlace place = object.wholeStore();
+        StoreLocation place = object.wholeStore();
         try (WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), false)) {
             if (place.isShared()) {
                 exportShared(place, progress);
@@ -114,7 +114,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     /** Exports the objects of a shared store as of one moment. A damaged object does not affect the others. */
-    private void exportShared(StorePlace place, WorkProgress progress) {
+    private void exportShared(StoreLocation place, WorkProgress progress) {
         KeyProvider keys = object.keys();
         try (SharedStoreLocator.Transaction transaction = place.readShared()) {
             List<Member> selected = object.select(transaction.objects());
@@ -126,7 +126,7 @@ public final class ExportCommand implements Callable<Integer> {
             transaction.read(selected, (member, files) -> {
                 boolean isDamaged = true;
                 try (StoreView store = StoreArguments.view(files, keys)) {
-                    export(store, (holdings, to) -> holdings.all().forEach(to), output);
+                    export(store, (inventory, to) -> inventory.all().forEach(to), output);
                     isDamaged = StoreArguments.isDamaged(store);
                 } catch (StoreCorruptException | StateReadException damaged) {
                     output.problem(damaged.getMessage());
@@ -141,31 +141,31 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private void export(StoreView store, BiConsumer<Holdings, Consumer<StoredObject>> selection, Output output) {
-        Holdings holdings = Holdings.of(store, !at.equals(PointInTime.NEWEST));
+    private void export(StoreView store, BiConsumer<StoreInventory, Consumer<StoredObject>> selection, Output output) {
+        StoreInventory inventory = StoreInventory.of(store, !at.equals(PointInTime.NEWEST));
         StoredStates states = ObjectState.reader(store, at);
         List<Identity> batch = new ArrayList<>();
-        selection.accept(holdings, each -> {
+        selection.accept(inventory, each -> {
             batch.add(each.identity()); // A packed object would keep its state in memory.
-            holdings.reportDoubts(List.of(each), spec.commandLine().getErr());
+            inventory.reportDoubts(List.of(each), spec.commandLine().getErr());
             if (batch.size() == BATCH) {
-                flush(batch, states, holdings, output);
+                flush(batch, states, inventory, output);
             }
         });
-        flush(batch, states, holdings, output);
-        String damage = holdings.damage();
+        flush(batch, states, inventory, output);
+        String damage = inventory.damage();
         if (damage != null) {
             anyDamage = true;
             output.problem(damage);
         }
     }
 
-    private void flush(List<Identity> batch, StoredStates states, Holdings holdings, Output output) {
-        states.read(batch, each -> export(each, holdings, output));
+    private void flush(List<Identity> batch, StoredStates states, StoreInventory inventory, Output output) {
+        states.read(batch, each -> export(each, inventory, output));
         batch.clear();
     }
 
-    private void export(StoredState stored, Holdings holdings, Output output) {
+    private void export(StoredState stored, StoreInventory inventory, Output output) {
         anyPending |= stored.pendingCommands() > 0;
         anyMissing |= !stored.isRetained();
         if (stored.tree() == null) {
@@ -174,7 +174,7 @@ public final class ExportCommand implements Callable<Integer> {
             }
             return;
         }
-        ObjectState state = ObjectState.of(stored, holdings);
+        ObjectState state = ObjectState.of(stored, inventory);
         Map<String, @Nullable Object> map = state.asMap();
         if (at.isLocal()) {
             map.put("at", at.text());

@@ -2,7 +2,7 @@ package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.LocationArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Table;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.lock.FolderLeaseStore;
@@ -49,7 +49,7 @@ public final class HoldersCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        Path member = new StorePlace(place).pathIfAny();
+        Path member = new StoreLocation(place).pathIfAny();
         if (member != null && Files.isDirectory(member.resolve("cell-0"))) {
             throw new CannotException(
                     place + " is a member of a quorum. See: reknit quorum status " + Texts.argument(place));
@@ -70,9 +70,9 @@ public final class HoldersCommand implements Callable<Integer> {
     }
 
     private List<Held> held() {
-        Path folder = new StorePlace(place).pathIfAny();
+        Path folder = new StoreLocation(place).pathIfAny();
         if (folder == null || !Files.isDirectory(folder) || Files.exists(folder.resolve("lock"))) {
-            return new StorePlace(place).held();
+            return new StoreLocation(place).held();
         }
         try {
             return FolderLeaseStore.holders(folder).entrySet().stream()

@@ -2,10 +2,10 @@ package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Checkpoint;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Table;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.pack.PackedObject;
@@ -58,15 +58,15 @@ public final class ListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        StorePlace place = arguments.place();
-        Collection<StorePlace> objects = place.objects().values();
+        StoreLocation place = arguments.place();
+        Collection<StoreLocation> objects = place.objects().values();
         PrintWriter out = spec.commandLine().getOut();
         List<String> damages = new ArrayList<>();
-        for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
+        for (StoreLocation each : objects.isEmpty() ? List.of(place) : objects) {
             try (StoreView store = arguments.view(each)) {
-                Holdings holdings = Holdings.of(store);
-                holdings.all().forEach(object -> print(object, out));
-                Stream.of(arguments.damage(store), holdings.damage())
+                StoreInventory inventory = StoreInventory.of(store);
+                inventory.all().forEach(object -> print(object, out));
+                Stream.of(arguments.damage(store), inventory.damage())
                         .filter(Objects::nonNull)
                         .forEach(damages::add);
             }

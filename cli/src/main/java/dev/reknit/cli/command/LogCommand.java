@@ -1,7 +1,7 @@
 package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.ExitCode;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.LogReader;
 import dev.reknit.cli.inspect.LogSelection;
 import dev.reknit.cli.inspect.PointInTime;
@@ -70,19 +70,19 @@ public final class LogCommand implements Callable<Integer> {
         }
         try (StoreView store = object.view()) {
             PrintWriter out = spec.commandLine().getOut();
-            Holdings holdings = Holdings.of(store, true);
-            LogSelection selection = new LogSelection(holdings, object::fits, from, to);
+            StoreInventory inventory = StoreInventory.of(store, true);
+            LogSelection selection = new LogSelection(inventory, object::fits, from, to);
             LogSelection shown = last == Integer.MAX_VALUE
                     ? selection
-                    : selection.last(last, each -> read(holdings, each, any -> {}));
+                    : selection.last(last, each -> read(inventory, each, any -> {}));
             LogText text = new LogText(out, store.durable());
             LogReader reader = new LogReader(
-                    holdings, shown, json ? event -> out.println(Json.of(LogJson.of(event))) : text::print);
-            read(holdings, reader, reader::forgetUnlessLogged);
+                    inventory, shown, json ? event -> out.println(Json.of(LogJson.of(event))) : text::print);
+            read(inventory, reader, reader::forgetUnlessLogged);
             if (!json && !text.printedAny()) {
                 out.println("The journal has no matching entries.");
             }
-            String damage = holdings.damage() == null ? object.damage(store) : holdings.damage();
+            String damage = inventory.damage() == null ? object.damage(store) : inventory.damage();
             if (damage != null) {
                 out.println(json ? Json.of(Map.of("type", "damage", "text", damage)) : damage);
             }
@@ -91,15 +91,15 @@ public final class LogCommand implements Callable<Integer> {
     }
 
     /** Reads the journal records that are stored in packs, object by object, and then the records in the log. */
-    private void read(Holdings holdings, RecordReader reader, Consumer<PackedObject> finished) {
-        object.select(holdings, each -> {
+    private void read(StoreInventory inventory, RecordReader reader, Consumer<PackedObject> finished) {
+        object.select(inventory, each -> {
             PackedObject packed = each.packed();
             if (packed != null && !packed.records().isEmpty()) {
-                holdings.readCarried(packed, reader);
+                inventory.readCarried(packed, reader);
                 finished.accept(packed);
             }
         });
-        Store store = holdings.index().store();
+        Store store = inventory.index().store();
         store.read(store.first(), reader);
     }
 }

@@ -1,10 +1,10 @@
 package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.CannotException;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.store.SharedStore.Member;
@@ -34,9 +34,9 @@ final class ObjectArguments extends StoreArguments {
 
     /** Returns the location to read. In a shared store, each object has its own. */
     @Override
-    public StorePlace place() {
-        StorePlace all = super.place();
-        Map<Identity, StorePlace> objects = all.objects();
+    public StoreLocation place() {
+        StoreLocation all = super.place();
+        Map<Identity, StoreLocation> objects = all.objects();
         List<Identity> fitting = objects.keySet().stream().filter(this::fits).toList();
         if (fitting.size() == 1) {
             return Objects.requireNonNull(objects.get(fitting.get(0)));
@@ -53,7 +53,7 @@ final class ObjectArguments extends StoreArguments {
     }
 
     /** Returns the location of the whole store, also if that is shared. */
-    StorePlace wholeStore() {
+    StoreLocation wholeStore() {
         return super.place();
     }
 
@@ -74,16 +74,16 @@ final class ObjectArguments extends StoreArguments {
     }
 
     /** Passes all matching objects to a consumer, in order. Throws if a name was given and no object matches. */
-    void select(Holdings holdings, Consumer<StoredObject> to) {
+    void select(StoreInventory inventory, Consumer<StoredObject> to) {
         if (name == null) {
-            holdings.all().forEach(to);
+            inventory.all().forEach(to);
             return;
         }
         boolean any = false;
-        for (String each : holdings.names()) {
+        for (String each : inventory.names()) {
             Identity first = new Identity(each, key);
             if (fits(first)) {
-                Iterator<StoredObject> rest = holdings.from(first)
+                Iterator<StoredObject> rest = inventory.from(first)
                         .takeWhile(next -> next.name().equals(each) && fits(next.identity()))
                         .iterator();
                 any |= rest.hasNext();
@@ -91,10 +91,10 @@ final class ObjectArguments extends StoreArguments {
             }
         }
         if (!any) {
-            String instead = instead(holdings);
-            throw new CannotException("There is no " + (holdings.damage() == null ? "" : "readable ") + "object " + name
+            String instead = instead(inventory);
+            throw new CannotException("There is no " + (inventory.damage() == null ? "" : "readable ") + "object " + name
                     + (key == null ? "" : " " + Texts.quoted(key)) + " in this store. "
-                    + Objects.requireNonNullElse(holdings.damage(), instead));
+                    + Objects.requireNonNullElse(inventory.damage(), instead));
         }
     }
 
@@ -117,10 +117,10 @@ final class ObjectArguments extends StoreArguments {
                 && (key == null || key.equals(identity.key()));
     }
 
-    private String instead(Holdings holdings) {
+    private String instead(StoreInventory inventory) {
         Sample all = new Sample();
         Sample ofThatKey = new Sample();
-        holdings.all().forEach(each -> {
+        inventory.all().forEach(each -> {
             all.accept(each);
             if (key == null && Objects.equals(each.key(), name)) {
                 ofThatKey.accept(each);
@@ -154,15 +154,15 @@ final class ObjectArguments extends StoreArguments {
     }
 
     /** Returns the only matching object, or throws. */
-    StoredObject one(Holdings holdings) {
+    StoredObject one(StoreInventory inventory) {
         Sample fitting = new Sample();
-        select(holdings, fitting);
+        select(inventory, fitting);
         if (fitting.count == 1) {
             return fitting.first.get(0);
         }
         throw new CannotException(
                 fitting.count == 0
-                        ? Objects.requireNonNullElse(holdings.damage(), there(fitting))
+                        ? Objects.requireNonNullElse(inventory.damage(), there(fitting))
                         : "Which object? " + there(fitting));
     }
 }

@@ -5,7 +5,7 @@ import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.location.ClusterFiles;
 import dev.reknit.cli.location.KeyArguments;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.FolderStore;
@@ -98,7 +98,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private MemberContents read(Path member) {
-        for (StoreProvider each : Parts.of(StoreProvider.class)) {
+        for (StoreProvider each : Services.of(StoreProvider.class)) {
             MemberContents contents = each.readMember(member, skipped);
             if (contents != null) {
                 return contents;

@@ -6,7 +6,7 @@ import dev.reknit.cli.inspect.NeededKeys;
 import dev.reknit.cli.location.KnownCopies;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.RepositoryArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
@@ -77,7 +77,7 @@ public final class RekeyCommand implements Callable<Integer> {
         if (keys == null) {
             throw new ParameterException(spec.commandLine(), "Give --key-file FILE or --key-variable NAME");
         }
-        StorePlace place = new StorePlace(location);
+        StoreLocation place = new StoreLocation(location);
         BackupTarget repository = RepositoryArguments.at(place);
         if (repository == null) {
             return rekeyStore(place, keys);
@@ -91,7 +91,7 @@ public final class RekeyCommand implements Callable<Integer> {
         }
     }
 
-    private int rekeyStore(StorePlace place, KeyProvider keys) throws IOException {
+    private int rekeyStore(StoreLocation place, KeyProvider keys) throws IOException {
         if (!place.objects().isEmpty()) {
             throw new CannotException(place + " is a shared store, whose key cannot be changed by this command.");
         }

@@ -2,7 +2,7 @@ package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.process.LiveProcess;
-import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.metrics.AvailabilityHistory;
 import dev.reknit.runtime.reliability.Lifetimes;
 import dev.reknit.runtime.reliability.ReliabilityPlot;
 import dev.reknit.runtime.reliability.ReliabilityReport;
@@ -72,7 +72,7 @@ public final class ReliabilityCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--confidence is " + confidence + "; it must be between 0 and 1");
         }
-        if (last != null && (last < 1 || last > TimeUnit.NANOSECONDS.toMinutes(Lifeline.LONGEST_WINDOW))) {
+        if (last != null && (last < 1 || last > TimeUnit.NANOSECONDS.toMinutes(AvailabilityHistory.LONGEST_WINDOW))) {
             throw new ParameterException(spec.commandLine(), "--last is " + last + "; it must be 1 to 1440");
         }
         List<Lifetimes> all;

@@ -4,7 +4,7 @@ import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Findings;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.FindingsReport;
 import dev.reknit.cli.repair.GoodCopies;
 import dev.reknit.cli.repair.RepairPlan;
@@ -76,7 +76,7 @@ public final class RepairCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        StorePlace place = arguments.place();
+        StoreLocation place = arguments.place();
         PrintWriter out = spec.commandLine().getOut();
         BackupTarget repository = RepositoryArguments.at(place);
         if (repository != null) {

@@ -7,7 +7,7 @@ import dev.reknit.cli.inspect.PointInTime;
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.Scratch;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.repair.ReplacedStores;
 import dev.reknit.cli.repair.StoreRestoration;
@@ -123,9 +123,9 @@ public final class RestoreCommand extends RepositoryCommand {
         try (BackupRepository backups = arguments.openToRead(target);
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
             if (to != null) {
-                restore(backups, new StorePlace(to), progress);
+                restore(backups, new StoreLocation(to), progress);
             } else {
-                Scratch.with(scratch -> restore(backups, new StorePlace(scratch), progress));
+                Scratch.with(scratch -> restore(backups, new StoreLocation(scratch), progress));
             }
         }
         facts.put("warnings", warnings);
@@ -144,7 +144,7 @@ public final class RestoreCommand extends RepositoryCommand {
         return warnings.isEmpty() ? 0 : ExitCode.FOUND;
     }
 
-    private void restore(BackupRepository backups, StorePlace place, WorkProgress progress) throws IOException {
+    private void restore(BackupRepository backups, StoreLocation place, WorkProgress progress) throws IOException {
         List<Backup> all = choice.candidates(backups);
         Backup newest = all.get(all.size() - 1);
         PointInTime moment = choice.moment();
@@ -258,7 +258,7 @@ public final class RestoreCommand extends RepositoryCommand {
             ReplacedStores replaced,
             BackupRepository backups,
             List<Backup> all,
-            StorePlace place,
+            StoreLocation place,
             WorkProgress progress)
             throws IOException {
         if (continues && !path.isEmpty()) {

@@ -1,8 +1,8 @@
 package dev.reknit.cli.command;
 
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.SavedRuns;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.runtime.durable.check.CheckReport;
 import dev.reknit.runtime.encoding.read.CallDecoding;
 import dev.reknit.runtime.store.StoreView;
@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 /** Finds renamed fields in the values of unfinished runs and in unread messages, for {@code reknit check}. */
 record RunsCheck(ClassLoader build, CheckReport report) {
     /** Checks an unshared store. It is read twice, so that the values of ended runs are not retained. */
-    void check(StoreView view, StorePlace place) {
-        Holdings holdings = Holdings.of(view);
-        Set<Address> open = unfinished(new SavedRuns(view, holdings, place));
+    void check(StoreView view, StoreLocation place) {
+        StoreInventory inventory = StoreInventory.of(view);
+        Set<Address> open = unfinished(new SavedRuns(view, inventory, place));
         if (!open.isEmpty()) {
             check(
-                    SavedRuns.withValues(view, holdings, place, (name, key) -> open.contains(new Address(name, key))),
+                    SavedRuns.withValues(view, inventory, place, (name, key) -> open.contains(new Address(name, key))),
                     open);
         }
     }

@@ -3,7 +3,7 @@ package dev.reknit.cli.command;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Checkpoint;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.SavedRuns;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.process.FolderOwner;
@@ -200,7 +200,7 @@ public final class RunsCommand implements Callable<Integer> {
             return Math.max(
                     print(SavedRuns.withValues(
                             view,
-                            Holdings.of(view),
+                            StoreInventory.of(view),
                             store.place(),
                             (workflow, run) -> withValues && isSelected(workflow, run))),
                     store.reportDamage(view, spec.commandLine().getErr()));

@@ -1,7 +1,7 @@
 package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.ExitCode;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.ObjectState;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.state.StateText;
@@ -34,7 +34,7 @@ public final class ShowCommand implements Callable<Integer> {
     private ObjectArguments object = new ObjectArguments();
 
     @Mixin
-    private WhenArguments when = new WhenArguments();
+    private PointInTimeArguments when = new PointInTimeArguments();
 
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
@@ -46,10 +46,10 @@ public final class ShowCommand implements Callable<Integer> {
     public Integer call() {
         try (StoreView store = object.view()) {
             PrintWriter out = spec.commandLine().getOut();
-            Holdings holdings = Holdings.of(store, when.isPast());
-            StoredObject holding = object.one(holdings);
-            ObjectState shown = when.of(store, holdings, holding);
-            holdings.reportDoubts(List.of(holding), spec.commandLine().getErr());
+            StoreInventory inventory = StoreInventory.of(store, when.isPast());
+            StoredObject holding = object.one(inventory);
+            ObjectState shown = when.of(store, inventory, holding);
+            inventory.reportDoubts(List.of(holding), spec.commandLine().getErr());
             if (json) {
                 Map<String, @Nullable Object> map = shown.asMap();
                 if (when.localTime() != null) {
@@ -64,7 +64,7 @@ public final class ShowCommand implements Callable<Integer> {
             out.println(shown.heading());
             new StateText(shown.state(), out, depth).print();
             String log = object.command("log", holding) + " --from " + (shown.position() + 1);
-            long calls = when.isCheckpoint() ? holdings.calls(store, holding, shown.position()) : 0;
+            long calls = when.isCheckpoint() ? inventory.calls(store, holding, shown.position()) : 0;
             if (calls > 0) {
                 out.println(
                         (calls == 1 ? "1 call after this checkpoint is" : calls + " calls after this checkpoint are")

@@ -2,7 +2,7 @@ package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.SiteArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
@@ -83,7 +83,7 @@ public final class StandbyCommand implements Callable<Integer> {
         if (arguments.to == null) {
             return false;
         }
-        try (Folder folder = new StorePlace(arguments.to).openToRead()) {
+        try (Folder folder = new StoreLocation(arguments.to).openToRead()) {
             return !folder.list().contains(FolderStore.STANDBY);
         }
     }

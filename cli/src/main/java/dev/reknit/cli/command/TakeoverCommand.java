@@ -8,7 +8,7 @@ import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.SiteArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
@@ -22,7 +22,7 @@ import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.LogSettings;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.StoreView;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -129,7 +129,7 @@ public final class TakeoverCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--as-is needs --to FOLDER, and no --dry-run");
         }
         try (Folder folder = SiteArguments.open(arguments.to)) {
-            long position = Verification.of(folder).last();
+            long position = StoreVerification.of(folder).last();
             if (!folder.list().contains(FolderStore.STANDBY) || position == 0) {
                 throw new CannotException(
                         "There is no standby in " + folder + ". Name the folder that reknit standby has filled.");
@@ -166,7 +166,7 @@ public final class TakeoverCommand implements Callable<Integer> {
     }
 
     private void drill(Standby standby) throws IOException {
-        Path to = arguments.to == null ? null : new StorePlace(arguments.to).pathIfAny();
+        Path to = arguments.to == null ? null : new StoreLocation(arguments.to).pathIfAny();
         if (to != null) {
             standby.checkUsable(new ReadOnlyFolder(to));
         }

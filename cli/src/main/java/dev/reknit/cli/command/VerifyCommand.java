@@ -5,7 +5,7 @@ import dev.reknit.cli.inspect.Findings;
 import dev.reknit.cli.inspect.NeededKeys;
 import dev.reknit.cli.location.RepositoryArguments;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.FindingsReport;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.repair.GoodCopies;
@@ -73,7 +73,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        StorePlace place = arguments.place();
+        StoreLocation place = arguments.place();
         BackupTarget repository = RepositoryArguments.at(place);
         if (repository != null) {
             try (Standby site = repository.site()) {
@@ -81,20 +81,20 @@ public final class VerifyCommand implements Callable<Integer> {
             }
         }
         GoodCopies.refuseReplica(place.pathIfAny());
-        Map<Identity, StorePlace> objects = place.objects();
+        Map<Identity, StoreLocation> objects = place.objects();
         return objects.isEmpty() ? report(place, confirmed(place), keysInUse(place)) : verifiedShared(place, objects);
     }
 
     /** Verifies the objects of a shared store. The text has one summary, and details only of objects with findings. */
-    private int verifiedShared(StorePlace place, Map<Identity, StorePlace> objects) throws IOException {
+    private int verifiedShared(StoreLocation place, Map<Identity, StoreLocation> objects) throws IOException {
         try (WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json)) {
             SharedReport report = new SharedReport(progress, objects.size());
-            Map<Identity, StorePlace> remaining = new LinkedHashMap<>(objects);
+            Map<Identity, StoreLocation> remaining = new LinkedHashMap<>(objects);
             try {
                 readInBatches(place, remaining, report);
             } catch (StoreException | OutOfMemoryError incomplete) {
                 // An object exceeds the heap, or the connection was lost. Single objects are streamed, with retries.
-                for (Map.Entry<Identity, StorePlace> each : remaining.entrySet()) {
+                for (Map.Entry<Identity, StoreLocation> each : remaining.entrySet()) {
                     report.add(each.getKey(), each.getValue(), confirmed(each.getValue()), keysInUse(each.getValue()));
                 }
             }
@@ -103,7 +103,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     /** Verifies objects as of one moment, and removes each from {@code remaining} when it is reported. */
-    private void readInBatches(StorePlace place, Map<Identity, StorePlace> remaining, SharedReport report) {
+    private void readInBatches(StoreLocation place, Map<Identity, StoreLocation> remaining, SharedReport report) {
         KeyProvider keys = arguments.keys();
         try (SharedStoreLocator.Transaction transaction = place.readShared()) {
             Set<Member> present = new HashSet<>(transaction.objects());
@@ -143,7 +143,7 @@ public final class VerifyCommand implements Callable<Integer> {
             this.counted = progress.counting("verified", expected);
         }
 
-        void add(Identity object, StorePlace place, Findings found, List<String> keysOfObject) throws IOException {
+        void add(Identity object, StoreLocation place, Findings found, List<String> keysOfObject) throws IOException {
             boolean isIncomplete = found.exitCode() == ExitCode.CANNOT;
             if (json) {
                 report(place, found, keysOfObject);
@@ -259,7 +259,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     /** Checks a store, and repeats the check to distinguish damage from a write in progress. */
-    private Findings confirmed(StorePlace place) throws IOException {
+    private Findings confirmed(StoreLocation place) throws IOException {
         Findings found = found(place);
         arguments.warnOfCluster(place);
         for (int i = 1; i < StoreArguments.LOOKS && found.isDamaged(); i++) {
@@ -270,7 +270,7 @@ public final class VerifyCommand implements Callable<Integer> {
         return found;
     }
 
-    private int report(StorePlace place, Findings found, List<String> keys) throws IOException {
+    private int report(StoreLocation place, Findings found, List<String> keys) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         RepairPlan plan = from == null
                         || !found.isDamaged()
@@ -302,20 +302,20 @@ public final class VerifyCommand implements Callable<Integer> {
         return found.exitCode();
     }
 
-    private static List<String> keysInUse(StorePlace place) throws IOException {
+    private static List<String> keysInUse(StoreLocation place) throws IOException {
         try (Folder folder = place.pin()) {
             return List.copyOf(NeededKeys.of(folder));
         }
     }
 
-    private RepairPlan plan(StorePlace place) throws IOException {
+    private RepairPlan plan(StoreLocation place) throws IOException {
         try (Folder folder = place.pin();
                 GoodCopies copies = GoodCopies.open(from, folder, arguments.keys())) {
             return new StoreRepair(folder, copies, arguments.keys(), false).preview();
         }
     }
 
-    private Findings found(StorePlace place) throws IOException {
+    private Findings found(StoreLocation place) throws IOException {
         try (Folder folder = place.pin();
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
             Folder counted = progress.of(folder);

@@ -2,7 +2,7 @@ package dev.reknit.cli.console;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.inspect.Checkpoint;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.LogEvent;
 import dev.reknit.cli.inspect.LogReader;
 import dev.reknit.cli.inspect.LogSelection;
@@ -14,7 +14,7 @@ import dev.reknit.cli.state.StateLine;
 import dev.reknit.console.Query;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.StoredStates;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
@@ -40,17 +40,17 @@ final class ConsoleObject {
     private static final int PAGE = 50;
 
     private final Store store;
-    private final Holdings holdings;
+    private final StoreInventory inventory;
     private final StoredObject object;
     private final boolean showsArguments;
 
     /** The cached state that is being explored, keyed by the request parameters that select it. */
     private final Map<List<String>, ObjectState> cached = new HashMap<>();
 
-    ConsoleObject(Store store, Holdings holdings, StoredObject object, boolean showsArguments) {
+    ConsoleObject(Store store, StoreInventory inventory, StoredObject object, boolean showsArguments) {
         this.showsArguments = showsArguments;
         this.store = store;
-        this.holdings = holdings;
+        this.inventory = inventory;
         this.object = object;
     }
 
@@ -67,7 +67,7 @@ final class ConsoleObject {
         if (!positions.isEmpty()) {
             LogSelection page = selection(PointInTime.of(older == null ? positions.getFirst() : older + 1), until);
             readJournal(new LogReader(
-                    holdings,
+                    inventory,
                     page,
                     event -> describe(event)
                             .ifPresent(entry -> entries.addFirst(entry.with("position", event.position())))));
@@ -82,7 +82,7 @@ final class ConsoleObject {
 
     private void readJournal(RecordReader reader) {
         if (object.packed() != null) {
-            holdings.readCarried(object.packed(), reader);
+            inventory.readCarried(object.packed(), reader);
         }
         if (object.packed() == null
                 || object.logged() != null
@@ -92,7 +92,7 @@ final class ConsoleObject {
     }
 
     private LogSelection selection(@Nullable PointInTime from, PointInTime to) {
-        return new LogSelection(holdings, identity()::equals, from, to);
+        return new LogSelection(inventory, identity()::equals, from, to);
     }
 
     private Deque<Long> lastPositions(PointInTime until, int count) {
@@ -118,7 +118,7 @@ final class ConsoleObject {
             entry = call(call.time(), Objects.toString(call.method(), "(a call)"), call.arguments())
                     .with("remark", call.mark() == null ? "command" : "rolled back");
         } else if (event instanceof LogEvent.Unit atomic) {
-            UnitRecord unit = atomic.unit();
+            TransactionRecord unit = atomic.unit();
             entry = call(Instant.ofEpochMilli(unit.millis()), unit.method(), null)
                     .with(
                             "remark",
@@ -157,7 +157,7 @@ final class ConsoleObject {
             throw new CannotException("The object has changed meanwhile. Press Refresh.");
         }
         StringWriter doubts = new StringWriter();
-        holdings.reportDoubts(List.of(object), new PrintWriter(doubts));
+        inventory.reportDoubts(List.of(object), new PrintWriter(doubts));
         return ConsoleTree.children(state.state(), query.text("path"), query.number("offset", 0))
                 .with("position", state.position())
                 .with("remark", doubts + (state.pendingCommands() == 0 ? "" : state.pending()));
@@ -210,7 +210,7 @@ final class ConsoleObject {
             return sincePreviousCheckpoint(later);
         }
         State earlier =
-                before.tree() == null ? null : ObjectState.of(before, holdings).state();
+                before.tree() == null ? null : ObjectState.of(before, inventory).state();
         return ConsoleDifference.of(earlier, later.state()).with("title", "Changes of commit " + position);
     }
 
@@ -219,7 +219,7 @@ final class ConsoleObject {
     }
 
     private ObjectState at(PointInTime moment) {
-        return ObjectState.at(store, holdings, object, moment);
+        return ObjectState.at(store, inventory, object, moment);
     }
 
     private static PointInTime moment(String text) {

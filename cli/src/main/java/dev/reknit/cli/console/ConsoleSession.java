@@ -2,7 +2,7 @@ package dev.reknit.cli.console;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.FailureText;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.console.Endpoint;
 import dev.reknit.console.Query;
 import dev.reknit.console.RequestException;
@@ -37,7 +37,7 @@ public final class ConsoleSession implements AutoCloseable {
         backups = new ConsoleBackups(options.keys(), options.repository());
     }
 
-    public ConsoleSession(StorePlace place, ConsoleOptions options) throws IOException {
+    public ConsoleSession(StoreLocation place, ConsoleOptions options) throws IOException {
         this.program = null;
         this.options = options;
         if (place.objects().isEmpty() && !place.hasSharedRuns(options.keys())) {
@@ -109,7 +109,7 @@ public final class ConsoleSession implements AutoCloseable {
         return stores.computeIfAbsent(query.text("store"), name -> new ConsoleStore(locate(name), options));
     }
 
-    private StorePlace locate(String name) {
+    private StoreLocation locate(String name) {
         String where = reading().view().stores().stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
@@ -122,7 +122,7 @@ public final class ConsoleSession implements AutoCloseable {
             throw new CannotException("Store " + name + " is in " + where + ", which is not a folder on this machine."
                     + " For a database, run reknit console with its URL and credentials.");
         }
-        return new StorePlace(folder);
+        return new StoreLocation(folder);
     }
 
     @Override

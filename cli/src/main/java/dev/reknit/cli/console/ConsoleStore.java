@@ -3,12 +3,12 @@ package dev.reknit.cli.console;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.inspect.Checkpoint;
 import dev.reknit.cli.inspect.Findings;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.SavedRuns;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.ClusterFiles;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.process.FolderOwner;
 import dev.reknit.cli.render.FindingsReport;
 import dev.reknit.cli.render.RunTexts;
@@ -48,7 +48,7 @@ final class ConsoleStore implements AutoCloseable {
     private static final int MAX_FINDINGS = 5;
     private static final Duration RUNS_INTERVAL = Duration.ofSeconds(5);
 
-    private final StorePlace place;
+    private final StoreLocation place;
     private final @Nullable KeyProvider keys;
     private final ConsoleOptions options;
     private final RunProblems.Compensated compensated = new RunProblems.Compensated();
@@ -61,17 +61,17 @@ final class ConsoleStore implements AutoCloseable {
      * The location of each object of a store that several processes share, in which each object has its own journal.
      * Empty for any other store.
      */
-    private final NavigableMap<Identity, StorePlace> shared = new TreeMap<>(Identity.ORDER);
+    private final NavigableMap<Identity, StoreLocation> shared = new TreeMap<>(Identity.ORDER);
 
     private @Nullable Folder files;
     private @Nullable Index index;
     private @Nullable ConsoleObject selected;
 
-    private record Index(StorePlace place, StoreView view, Holdings holdings, List<String> names) {}
+    private record Index(StoreLocation place, StoreView view, StoreInventory inventory, List<String> names) {}
 
     private record Verdict(String summary, List<String> damage) {}
 
-    ConsoleStore(StorePlace place, ConsoleOptions options) {
+    ConsoleStore(StoreLocation place, ConsoleOptions options) {
         this.place = place;
         this.options = options;
         keys = options.keys();
@@ -80,10 +80,10 @@ final class ConsoleStore implements AutoCloseable {
     /** Starts the checks of {@code reknit verify} in the background. */
     void verify() {
         verification = new ConsolePoller<>(null, () -> {
-            Collection<StorePlace> objects = place.objects().values();
+            Collection<StoreLocation> objects = place.objects().values();
             List<String> damage = new ArrayList<>();
             String summary = objects.size() + " objects";
-            for (StorePlace each : objects.isEmpty() && !place.hasSharedRuns(keys) ? List.of(place) : objects) {
+            for (StoreLocation each : objects.isEmpty() && !place.hasSharedRuns(keys) ? List.of(place) : objects) {
                 Findings found = confirmedFindings(each);
                 if (found.unknown() != null && !found.isDamaged()) {
                     throw new CannotException(found.unknown());
@@ -117,7 +117,7 @@ final class ConsoleStore implements AutoCloseable {
         }
         try (Folder folder = place.pin()) {
             StoreView view = StoreArguments.view(folder, keys);
-            return RunProblems.of(new SavedRuns(view, Holdings.of(view), place), "", compensated);
+            return RunProblems.of(new SavedRuns(view, StoreInventory.of(view), place), "", compensated);
         }
     }
 
@@ -125,7 +125,7 @@ final class ConsoleStore implements AutoCloseable {
      * Verifies a store, and repeats the check to confirm any damage. A write in progress can look like damage, but does
      * not produce the same findings twice.
      */
-    private Findings confirmedFindings(StorePlace part) throws IOException {
+    private Findings confirmedFindings(StoreLocation part) throws IOException {
         List<String> previous = List.of();
         for (int attempt = 1; ; attempt++) {
             try (Folder folder = part.pin()) {
@@ -197,7 +197,7 @@ final class ConsoleStore implements AutoCloseable {
             }
             return new ConsoleJson()
                     .verbatim("names", names)
-                    .with("damage", index == null ? null : index.holdings.damage())
+                    .with("damage", index == null ? null : index.inventory.damage())
                     .verbatim(
                             "objects",
                             found.stream().limit(PAGE).map(ConsoleStore::row).toList())
@@ -207,7 +207,7 @@ final class ConsoleStore implements AutoCloseable {
 
     private Stream<StoredObject> from(Identity first) {
         return shared.isEmpty()
-                ? index(place).holdings.from(first)
+                ? index(place).inventory.from(first)
                 : shared.tailMap(first).keySet().stream()
                         .map(each -> new StoredObject(each.name(), each.key(), List.of(), null, null));
     }
@@ -235,7 +235,7 @@ final class ConsoleStore implements AutoCloseable {
             if (selected == null || !selected.identity().equals(identity)) {
                 Index current = index(shared.getOrDefault(identity, place));
                 selected = new ConsoleObject(
-                        current.view, current.holdings, current.holdings.object(identity), options.showsArguments());
+                        current.view, current.inventory, current.inventory.object(identity), options.showsArguments());
             }
             return answer.apply(selected, query).verbatim("place", place.forCommand());
         });
@@ -260,7 +260,7 @@ final class ConsoleStore implements AutoCloseable {
                 query,
                 () -> shared.isEmpty()
                         ? ConsoleRuns.page(
-                                        new SavedRuns(index(place).view, index(place).holdings, place), query, prefix)
+                                        new SavedRuns(index(place).view, index(place).inventory, place), query, prefix)
                                 .with("caveat", caveat)
                         : new ConsoleJson().with("runs", List.of()).with("counts", List.of()));
     }
@@ -286,7 +286,7 @@ final class ConsoleStore implements AutoCloseable {
         }
     }
 
-    private Index index(StorePlace part) {
+    private Index index(StoreLocation part) {
         if (index == null || !index.place.equals(part)) {
             dropIndex();
             Folder folder = part.pin();
@@ -295,12 +295,12 @@ final class ConsoleStore implements AutoCloseable {
             encounteredDamage = StoreArguments.isDamaged(view)
                     ? "The journal is damaged after position " + view.durable() + ". Later commits are not shown."
                     : null;
-            Holdings holdings = Holdings.of(view);
+            StoreInventory inventory = StoreInventory.of(view);
             index = new Index(
                     part,
                     view,
-                    holdings,
-                    holdings.names().stream()
+                    inventory,
+                    inventory.names().stream()
                             .filter(each -> !each.startsWith(SavedRuns.SHARDS))
                             .sorted()
                             .toList());

@@ -2,11 +2,11 @@ package dev.reknit.cli.copy;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.inspect.Findings;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.history.WholeObject;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param isMove whether the copy replaces the source, which must then be out of use
  */
 public record Copier(
-        StorePlace source, StorePlace target, @Nullable KeyProvider keys, boolean isMove, WorkProgress progress) {
+        StoreLocation source, StoreLocation target, @Nullable KeyProvider keys, boolean isMove, WorkProgress progress) {
     /**
      * A finished copy.
      *
@@ -154,9 +154,9 @@ public record Copier(
 
     /** Rejects files that the application could not read as those of one object of a shared store. */
     private void checkHasOnly(Folder files, Identity object) {
-        Holdings holdings = Holdings.of(StoreArguments.view(ForwardingFolder.borrow(files), keys));
-        if (!holdings.packs().all().isEmpty()
-                || !holdings.all().limit(2).map(StoredObject::identity).toList().equals(List.of(object))) {
+        StoreInventory storeInventory = StoreInventory.of(StoreArguments.view(ForwardingFolder.borrow(files), keys));
+        if (!storeInventory.packs().all().isEmpty()
+                || !storeInventory.all().limit(2).map(StoredObject::identity).toList().equals(List.of(object))) {
             throw wholeStoreAsObject();
         }
     }

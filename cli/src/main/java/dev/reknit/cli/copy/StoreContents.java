@@ -2,13 +2,13 @@ package dev.reknit.cli.copy;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.inspect.Findings;
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.SavedRuns;
 import dev.reknit.cli.location.GivenKeys;
 import dev.reknit.cli.location.StoreArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.durable.history.WholeObject;
 import dev.reknit.runtime.durable.history.WholeObjects;
 import dev.reknit.runtime.store.Folder;
@@ -42,7 +42,7 @@ sealed interface StoreContents {
      * @param files must not change while they are read
      */
     record Unshared(
-            StorePlace place, Folder files, @Nullable KeyProvider keys) implements StoreContents {
+            StoreLocation place, Folder files, @Nullable KeyProvider keys) implements StoreContents {
         @Override
         public void forEachObject(Consumer<WholeObject> to) {
             Findings found = Findings.of(files, keys);
@@ -62,7 +62,7 @@ sealed interface StoreContents {
         @Override
         public void copyRunsTo(RunStore.Sink to) {
             StoreView view = view();
-            SavedRuns.copy(view, Holdings.of(view), place, to);
+            SavedRuns.copy(view, StoreInventory.of(view), place, to);
         }
 
         /** Returns a view, which holds no resources. */
@@ -82,7 +82,7 @@ sealed interface StoreContents {
 
     /** The contents of a shared store, as a transaction sees them. */
     record Shared(
-            StorePlace place,
+            StoreLocation place,
             SharedStoreLocator.Transaction transaction,
             @Nullable KeyProvider keys) implements StoreContents {
         @Override
@@ -98,7 +98,7 @@ sealed interface StoreContents {
 
         /** Returns the runs; {@code with} decrypts and encrypts their payloads. */
         RunStoreLocator.Copy runs(@Nullable KeyProvider with) {
-            for (RunStoreLocator each : Parts.of(RunStoreLocator.class, StoreContents.class.getClassLoader())) {
+            for (RunStoreLocator each : Services.of(RunStoreLocator.class, StoreContents.class.getClassLoader())) {
                 RunStoreLocator.Copy runs = each.copy(transaction, with);
                 if (runs != null) {
                     return runs;
@@ -124,7 +124,7 @@ sealed interface StoreContents {
         }
     }
 
-    static CannotException damaged(StorePlace place, String damage) {
+    static CannotException damaged(StoreLocation place, String damage) {
         return new CannotException("The store is damaged, and was not copied: " + damage + ". See: reknit verify "
                 + Texts.argument(place.forCommand()));
     }

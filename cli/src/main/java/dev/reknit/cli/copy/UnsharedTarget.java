@@ -1,7 +1,7 @@
 package dev.reknit.cli.copy;
 
 import dev.reknit.cli.exit.CannotException;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.runtime.internal.FileOperations;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreCopy;
@@ -28,7 +28,7 @@ final class UnsharedTarget implements AutoCloseable {
     private boolean isUnfinished;
 
     /** Opens the target, and locks it. */
-    UnsharedTarget(StorePlace place) throws IOException {
+    UnsharedTarget(StoreLocation place) throws IOException {
         Path path = place.pathIfAny();
         created = path != null && !Files.exists(path) ? path : null;
         if (path != null && created == null) {
@@ -43,7 +43,7 @@ final class UnsharedTarget implements AutoCloseable {
     }
 
     /** Rejects a directory with other files before a lock file is created in it. */
-    private static void checkIsFolder(StorePlace place, Path path) throws IOException {
+    private static void checkIsFolder(StoreLocation place, Path path) throws IOException {
         if (!Files.isDirectory(path)) {
             throw new CannotException(path + " is a file. Name a new or empty folder.");
         }
@@ -54,7 +54,7 @@ final class UnsharedTarget implements AutoCloseable {
         }
     }
 
-    static CannotException notFree(StorePlace place) {
+    static CannotException notFree(StoreLocation place) {
         return new CannotException("There is something in " + place + ". Name a new or empty "
                 + (place.pathIfAny() == null ? "store, as in URL#NAME." : "folder."));
     }

@@ -13,7 +13,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreView;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *     determined
  */
 public record Findings(
-        Verification verification,
+        StoreVerification verification,
         List<Flaw> missing,
         List<Identity> lost,
         List<String> gaps,
@@ -46,7 +46,7 @@ public record Findings(
         List<String> tooLarge,
         @Nullable String unknown) {
     private Findings(
-            Verification verification,
+            StoreVerification verification,
             List<Flaw> missing,
             List<Identity> lost,
             List<String> gaps,
@@ -55,12 +55,12 @@ public record Findings(
     }
 
     public static Findings of(Folder folder, @Nullable KeyProvider keys) {
-        Verification verification = Verification.of(folder, keys);
+        StoreVerification verification = StoreVerification.of(folder, keys);
         try (StoreView store =
                 StoreView.of(ForwardingFolder.borrow(folder), keys == null ? new GivenKeys(null) : keys)) {
             LostObjects.Findings found = LostObjects.findings(store);
             StoreIndex damaged = verification.isDamaged() || !found.missing().isEmpty()
-                    ? Holdings.of(store).index()
+                    ? StoreInventory.of(store).index()
                     : null;
             if (damaged != null && PackSalvage.isNeeded(damaged, verification.snapshots())) {
                 // Gaps can be detected only after the packs are repaired.
@@ -119,7 +119,7 @@ public record Findings(
     }
 
     /** Leaves out checkpoints that exist but are unreadable, since the verification has already reported them. */
-    private static List<Flaw> unknownTo(Verification verification, List<Flaw> missing) {
+    private static List<Flaw> unknownTo(StoreVerification verification, List<Flaw> missing) {
         Set<String> known = verification.flaws().stream().map(Flaw::file).collect(Collectors.toSet());
         return missing.stream().filter(each -> !known.contains(each.file())).toList();
     }

@@ -3,7 +3,7 @@ package dev.reknit.cli.inspect;
 import dev.reknit.cli.state.State;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.compare.StateChanges;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +90,7 @@ public sealed interface LogEvent {
      * @param unit the record, with the method, the time and the participating stores
      * @param objects the objects that it changed in this store, as far as the remaining records show
      */
-    record Unit(long position, UnitRecord unit, List<Changed> objects) implements LogEvent {
+    record Unit(long position, TransactionRecord unit, List<Changed> objects) implements LogEvent {
         @Override
         public @Nullable Identity object() {
             return null;

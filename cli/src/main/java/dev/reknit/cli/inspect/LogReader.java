@@ -12,7 +12,7 @@ import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.commands.Identities;
 import dev.reknit.runtime.journal.StoredArguments;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import java.lang.constant.MethodTypeDesc;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * classes. Not thread-safe.
  */
 public final class LogReader implements RecordReader {
-    private final Holdings holdings;
+    private final StoreInventory inventory;
     private final LogSelection selection;
     private final Consumer<LogEvent> events;
     private final Map<Long, Declared> declared = new HashMap<>();
@@ -61,11 +61,11 @@ public final class LogReader implements RecordReader {
         }
     }
 
-    public LogReader(Holdings holdings, LogSelection selection, Consumer<LogEvent> events) {
-        this.holdings = holdings;
+    public LogReader(StoreInventory inventory, LogSelection selection, Consumer<LogEvent> events) {
+        this.inventory = inventory;
         this.selection = selection;
         this.events = events;
-        this.states = new LogStates(holdings, selection::isOfThem);
+        this.states = new LogStates(inventory, selection::isOfThem);
     }
 
     @Override
@@ -85,7 +85,7 @@ public final class LogReader implements RecordReader {
         } else if (isShown && record instanceof JournalRecord.Call call) {
             events.accept(call(call));
         } else if (isShown && record instanceof JournalRecord.Abort abort) {
-            events.accept(new LogEvent.Abort(position, holdings.named(abort.object()), abort.target()));
+            events.accept(new LogEvent.Abort(position, inventory.named(abort.object()), abort.target()));
         } else if (isShown) {
             selection.removed(record).forEach(each -> events.accept(new LogEvent.Removal(position, each)));
         }
@@ -107,7 +107,7 @@ public final class LogReader implements RecordReader {
      * records of the object.
      */
     public void forgetUnlessLogged(PackedObject object) {
-        if (holdings.named(object.number()) == null) {
+        if (inventory.named(object.number()) == null) {
             declared.remove(object.number());
         }
     }
@@ -132,9 +132,9 @@ public final class LogReader implements RecordReader {
         return arguments(classes, stored.method(), bytes(stored.values()), Map.of());
     }
 
-    private void unit(long position, UnitRecord unit, boolean isShown) {
+    private void unit(long position, TransactionRecord unit, boolean isShown) {
         List<LogEvent.Changed> objects = new ArrayList<>();
-        for (UnitRecord.Part each : unit.parts()) {
+        for (TransactionRecord.Part each : unit.parts()) {
             objects.add(
                     unit.kind().isKept()
                             ? states.applyParts(each.object(), each.position(), isShown)
@@ -174,13 +174,13 @@ public final class LogReader implements RecordReader {
         }
         return new LogEvent.Call(
                 call.position(),
-                holdings.named(number),
+                inventory.named(number),
                 Instant.ofEpochMilli(call.millis()),
                 method == null ? null : method.name(),
                 method == null ? 0 : method.version(),
                 arguments,
                 unreadable,
-                holdings.mark(call.position()));
+                inventory.mark(call.position()));
     }
 
     private static State arguments(StateTree classes, DeclaredMethod method, byte[] bytes, Map<Integer, Long> ofState) {

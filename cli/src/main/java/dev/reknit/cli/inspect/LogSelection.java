@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * call. An instance serves one pass over a journal, from its beginning.
  */
 public final class LogSelection {
-    private final Holdings holdings;
+    private final StoreInventory inventory;
     private final Predicate<Identity> objects;
     private final @Nullable PointInTime from;
     private final PointInTime to;
@@ -31,8 +31,8 @@ public final class LogSelection {
      * @param from the start of the range; null for the oldest record
      * @param to the end of the range
      */
-    public LogSelection(Holdings holdings, Predicate<Identity> objects, @Nullable PointInTime from, PointInTime to) {
-        this.holdings = holdings;
+    public LogSelection(StoreInventory inventory, Predicate<Identity> objects, @Nullable PointInTime from, PointInTime to) {
+        this.inventory = inventory;
         this.objects = objects;
         this.from = from;
         this.to = to;
@@ -50,7 +50,7 @@ public final class LogSelection {
             }
         });
         Long first = last.isEmpty() ? null : last.peek();
-        return new LogSelection(holdings, objects, first == null ? from : PointInTime.of(first), to);
+        return new LogSelection(inventory, objects, first == null ? from : PointInTime.of(first), to);
     }
 
     /** Returns whether a record is shown. */
@@ -89,7 +89,7 @@ public final class LogSelection {
     }
 
     boolean isOfThem(long number) {
-        return objects.test(holdings.identity(number));
+        return objects.test(inventory.identity(number));
     }
 
     private boolean isBetween(long position) {

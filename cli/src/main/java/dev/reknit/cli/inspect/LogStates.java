@@ -29,7 +29,7 @@ final class LogStates {
     /** The maximum number of states in memory. The states of further objects are read again when they are needed. */
     private static final int MAX_STATES = 5_000;
 
-    private final Holdings holdings;
+    private final StoreInventory inventory;
     private final LongPredicate selected;
     private final Map<Long, Followed> states = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Long, LoggedState.Parts> unfinished = new HashMap<>();
@@ -48,8 +48,8 @@ final class LogStates {
         }
     }
 
-    LogStates(Holdings holdings, LongPredicate selected) {
-        this.holdings = holdings;
+    LogStates(StoreInventory inventory, LongPredicate selected) {
+        this.inventory = inventory;
         this.selected = selected;
     }
 
@@ -66,7 +66,7 @@ final class LogStates {
             return;
         }
         unfinished.remove(object);
-        if (!record.part().ofUnit() && holdings.mark(record.position()) == null) {
+        if (!record.part().ofUnit() && inventory.mark(record.position()) == null) {
             apply(whole, false);
         } else {
             undecided.put(object, whole);
@@ -94,11 +94,11 @@ final class LogStates {
     }
 
     Changed unread(long object) {
-        return new Changed(holdings.identity(object), null, "");
+        return new Changed(inventory.identity(object), null, "");
     }
 
     private Changed apply(LoggedState step, boolean isShown) {
-        Identity identity = holdings.identity(step.object());
+        Identity identity = inventory.identity(step.object());
         try {
             Followed state = stateBefore(step, identity);
             if (state == null) {
@@ -124,12 +124,12 @@ final class LogStates {
             return state;
         }
         // Read the pack directly, because the object's current entry is hidden if the object was removed later.
-        PackedObject packed = holdings.packs().find(identity);
+        PackedObject packed = inventory.packs().find(identity);
         boolean isEarlier = packed != null
                 && packed.number() == step.object()
                 && packed.image() != null
                 && packed.floor() < step.position();
-        ObjectSource source = holdings.index().source(identity, holdings.packs());
+        ObjectSource source = inventory.index().source(identity, inventory.packs());
         RecoveryRule.Base base = RecoveryRule.base(
                 source.files(), isEarlier ? packed : null, file -> file.position() < step.position(), any -> true);
         StateTree[] tree = {new StateTree()};

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the objects of a store in order, with one block of each pack in memory. Not thread-safe. */
 final class ObjectCursor {
-    private final Holdings holdings;
+    private final StoreInventory inventory;
     private final PackCursor cursor;
     private final NavigableSet<Identity> unpacked;
     private @Nullable Identity nextUnpacked;
@@ -19,10 +19,10 @@ final class ObjectCursor {
     private boolean hasSkipped;
 
     /** Creates a cursor that starts at an identity. {@code skipped} receives the key ranges of damaged blocks. */
-    ObjectCursor(Holdings holdings, NavigableSet<Identity> unpacked, Identity first, Consumer<String> skipped) {
-        this.holdings = holdings;
+    ObjectCursor(StoreInventory inventory, NavigableSet<Identity> unpacked, Identity first, Consumer<String> skipped) {
+        this.inventory = inventory;
         this.unpacked = unpacked;
-        cursor = new PackCursor(holdings.packs().all(), range -> {
+        cursor = new PackCursor(inventory.packs().all(), range -> {
                     hasSkipped = true;
                     skipped.accept(range);
                 })
@@ -40,13 +40,13 @@ final class ObjectCursor {
             if (nextPacked != null
                     && (identity == null || Identity.ORDER.compare(nextPacked.identity(), identity) <= 0)) {
                 identity = nextPacked.identity();
-                packed = holdings.isSuperseded(identity) ? null : nextPacked.decode();
+                packed = inventory.isSuperseded(identity) ? null : nextPacked.decode();
                 nextPacked = cursor.next();
             }
             boolean isUnpacked = Objects.requireNonNull(identity).equals(nextUnpacked);
             nextUnpacked = isUnpacked ? unpacked.higher(identity) : nextUnpacked;
-            if ((isUnpacked || packed != null) && !(hasSkipped && holdings.isInDamagedBlock(identity))) {
-                return holdings.object(identity, packed);
+            if ((isUnpacked || packed != null) && !(hasSkipped && inventory.isInDamagedBlock(identity))) {
+                return inventory.object(identity, packed);
             }
         }
         return null;

@@ -45,14 +45,14 @@ public record ObjectState(
     }
 
     /** Reads the acknowledged state at a moment. */
-    public static ObjectState at(Store store, Holdings holdings, StoredObject object, PointInTime moment) {
+    public static ObjectState at(Store store, StoreInventory inventory, StoredObject object, PointInTime moment) {
         List<StoredState> read = new ArrayList<>();
         moment.check(store);
         new StoredStates(store, moment.end(), moment.position(), object.identity())
                 .read(List.of(object.identity()), read::add);
         StoredState stored = read.get(0);
         if (stored.tree() != null) {
-            return of(stored, holdings);
+            return of(stored, inventory);
         }
         Checkpoint first =
                 object.checkpoints().isEmpty() ? null : object.checkpoints().get(0);
@@ -63,12 +63,12 @@ public record ObjectState(
                 + first.written() + ", at position " + first.position() + ".");
     }
 
-    public static ObjectState of(StoredState stored, Holdings holdings) {
+    public static ObjectState of(StoredState stored, StoreInventory inventory) {
         StateTree tree = Objects.requireNonNull(stored.tree());
         return new ObjectState(
                 stored.identity(),
                 new State(tree, tree.node(stored.root())),
-                holdings.checkpoint(stored.checkpoint()),
+                inventory.checkpoint(stored.checkpoint()),
                 stored.position(),
                 stored.commits(),
                 stored.pendingCommands());

@@ -12,22 +12,22 @@ import java.util.stream.Stream;
 
 /** Reads the cells that hold the archived runs of an unshared store. */
 final class SavedArchive extends ArchiveReader {
-    private final Holdings holdings;
+    private final StoreInventory inventory;
     private final StoredStates states;
 
-    SavedArchive(Holdings holdings, StoredStates states) {
-        this.holdings = holdings;
+    SavedArchive(StoreInventory inventory, StoredStates states) {
+        this.inventory = inventory;
         this.states = states;
     }
 
     @Override
     protected List<String> keys(String after, int limit) {
-        List<String> keys = holdings.after(new Identity(CELLS, after))
+        List<String> keys = inventory.after(new Identity(CELLS, after))
                 .takeWhile(each -> each.identity().name().equals(CELLS))
                 .limit(limit)
                 .map(each -> Objects.requireNonNull(each.identity().key()))
                 .toList();
-        String damage = holdings.damage();
+        String damage = inventory.damage();
         if (damage != null) {
             throw new CannotException(damage);
         }
@@ -43,7 +43,7 @@ final class SavedArchive extends ArchiveReader {
             }
             State state = stored.tree() == null
                     ? null
-                    : ObjectState.of(stored, holdings).state();
+                    : ObjectState.of(stored, inventory).state();
             values.add(state == null ? "" : new SavedRuns.Fields(state, state.root()).text("value"));
         });
         return values.stream();

@@ -1,7 +1,7 @@
 package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.exit.CannotException;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.state.State;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.StoredStates;
@@ -69,19 +69,19 @@ public final class SavedRuns implements RunReader {
 
     private record Id(String name, String key) {}
 
-    public SavedRuns(Store store, Holdings holdings, StorePlace place) {
-        this(store, holdings, place, null, (name, key) -> false);
+    public SavedRuns(Store store, StoreInventory inventory, StoreLocation place) {
+        this(store, inventory, place, null, (name, key) -> false);
     }
 
     /** Reads the runs, and also the {@link #values} of some names and keys. */
     public static SavedRuns withValues(
-            Store store, Holdings holdings, StorePlace place, BiPredicate<String, String> of) {
-        return new SavedRuns(store, holdings, place, null, of);
+            Store store, StoreInventory inventory, StoreLocation place, BiPredicate<String, String> of) {
+        return new SavedRuns(store, inventory, place, null, of);
     }
 
     /** Passes all runs and messages of a store, with their payloads, to a sink, and finishes the sink. */
-    public static void copy(Store store, Holdings holdings, StorePlace place, RunStore.Sink to) {
-        SavedRuns saved = new SavedRuns(store, holdings, place, to, (name, key) -> false);
+    public static void copy(Store store, StoreInventory inventory, StoreLocation place, RunStore.Sink to) {
+        SavedRuns saved = new SavedRuns(store, inventory, place, to, (name, key) -> false);
         saved.archive.all().forEach(each -> {
             each.messages().forEach(to::add);
             to.add(each.run(), each.history());
@@ -91,21 +91,21 @@ public final class SavedRuns implements RunReader {
 
     private SavedRuns(
             Store store,
-            Holdings holdings,
-            StorePlace place,
+            StoreInventory inventory,
+            StoreLocation place,
             RunStore.@Nullable Sink sink,
             BiPredicate<String, String> keepsValues) {
         this.keepsValues = keepsValues;
         this.sink = sink;
         holder = holder(place.pathIfAny());
-        List<Identity> shards = holdings.from(new Identity(SHARDS, null))
+        List<Identity> shards = inventory.from(new Identity(SHARDS, null))
                 .takeWhile(each -> each.name().equals(SHARDS))
                 .map(StoredObject::identity)
                 .toList();
         StoredStates states = ObjectState.reader(store, PointInTime.NEWEST);
-        archive = new SavedArchive(holdings, states);
-        states.read(shards, each -> add(each, holdings));
-        String damage = holdings.damage();
+        archive = new SavedArchive(inventory, states);
+        states.read(shards, each -> add(each, inventory));
+        String damage = inventory.damage();
         if (damage != null) {
             throw new CannotException(damage);
         }
@@ -145,14 +145,14 @@ public final class SavedRuns implements RunReader {
         }
     }
 
-    private void add(StoredState stored, Holdings holdings) {
+    private void add(StoredState stored, StoreInventory inventory) {
         if (!stored.isRetained() || stored.pendingCommands() > 0) {
             throw new CannotException(ObjectState.absence(stored, PointInTime.NEWEST));
         }
         if (stored.tree() == null) {
             return;
         }
-        State state = ObjectState.of(stored, holdings).state();
+        State state = ObjectState.of(stored, inventory).state();
         Fields shard = new Fields(state, state.root());
         paused |= Boolean.parseBoolean(shard.text("paused")) || shard.hasElements("restored");
         if (shard.has("archived")) {

@@ -31,7 +31,7 @@ final class StateCheck {
                 .forEach((object, position) -> forks.add(Texts.object(object) + ": the commit at position " + position
                         + " ignores an earlier one, so calls may be missing"));
         List<Identity> batch = new ArrayList<>();
-        for (Iterator<StoredObject> all = Holdings.of(store).all().iterator(); all.hasNext(); ) {
+        for (Iterator<StoredObject> all = StoreInventory.of(store).all().iterator(); all.hasNext(); ) {
             batch.add(all.next().identity());
             if (batch.size() == BATCH_OBJECTS || !all.hasNext()) {
                 check(states, batch);

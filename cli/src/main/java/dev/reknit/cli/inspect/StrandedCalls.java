@@ -2,7 +2,7 @@ package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.location.GivenKeys;
 import dev.reknit.cli.location.KeyArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.StoreView;
@@ -20,15 +20,15 @@ import java.util.function.Consumer;
  */
 public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
     public static StoreView view(String place, KeyArguments arguments) {
-        return StoreView.of(new StorePlace(place).pin(), new GivenKeys(arguments.keys()));
+        return StoreView.of(new StoreLocation(place).pin(), new GivenKeys(arguments.keys()));
     }
 
     public static StrandedCalls of(StoreView store, Standby standby, Consumer<LogEvent> shown) {
         long reach = standby.reach(store.files());
-        Holdings holdings = Holdings.of(store);
-        LogSelection later = new LogSelection(holdings, any -> true, PointInTime.of(reach + 1), PointInTime.NEWEST);
+        StoreInventory inventory = StoreInventory.of(store);
+        LogSelection later = new LogSelection(inventory, any -> true, PointInTime.of(reach + 1), PointInTime.NEWEST);
         long[] calls = {0};
-        store.read(store.first(), new LogReader(holdings, later, event -> {
+        store.read(store.first(), new LogReader(inventory, later, event -> {
             if (event instanceof LogEvent.Call call && call.mark() == null
                     || event instanceof LogEvent.Removal
                     || event instanceof LogEvent.Commit commit && commit.method() != null

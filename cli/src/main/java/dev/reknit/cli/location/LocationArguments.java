@@ -41,7 +41,7 @@ public final class LocationArguments {
     public static final class Store implements ITypeConverter<String> {
         @Override
         public String convert(String value) {
-            return converted(() -> new StorePlace(value).supported().text());
+            return converted(() -> new StoreLocation(value).supported().text());
         }
     }
 
@@ -49,7 +49,7 @@ public final class LocationArguments {
     public static final class StoreOrSite implements ITypeConverter<String> {
         @Override
         public String convert(String value) {
-            return converted(() -> new StorePlace(value).isSite()) ? value : new Store().convert(value);
+            return converted(() -> new StoreLocation(value).isSite()) ? value : new Store().convert(value);
         }
     }
 

@@ -121,7 +121,7 @@ public final class RepositoryArguments extends KeyArguments {
     }
 
     /** Returns the repository or site that an argument names; null if it names a store. */
-    public static @Nullable BackupTarget at(StorePlace place) {
+    public static @Nullable BackupTarget at(StoreLocation place) {
         boolean isOne = place.location() instanceof Location.Local local
                 ? isRepository(local.path()) || isSite(local.path())
                 : place.isSite();

@@ -83,7 +83,7 @@ public final class SiteArguments {
         long began = System.nanoTime();
         while (true) {
             try {
-                return new StorePlace(place).create();
+                return new StoreLocation(place).create();
             } catch (StoreLockedException e) {
                 if (System.nanoTime() - began > LOCKED_NANOS) {
                     throw e;

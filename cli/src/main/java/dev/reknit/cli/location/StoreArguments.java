@@ -33,8 +33,8 @@ public class StoreArguments extends KeyArguments {
     private String place = "reknit-store";
 
     /** Returns the location of the store. */
-    public StorePlace place() {
-        return new StorePlace(place);
+    public StoreLocation place() {
+        return new StoreLocation(place);
     }
 
     /** Returns the argument as a process id; null unless it is a number. */
@@ -47,7 +47,7 @@ public class StoreArguments extends KeyArguments {
         return view(place());
     }
 
-    public final StoreView view(StorePlace store) {
+    public final StoreView view(StoreLocation store) {
         Folder folder = store.pin();
         warnOfCluster(store);
         return view(folder, keys());
@@ -65,7 +65,7 @@ public class StoreArguments extends KeyArguments {
     }
 
     /** Warns on standard error if the store has been converted to a cluster, since its own files are then outdated. */
-    public final void warnOfCluster(StorePlace store) {
+    public final void warnOfCluster(StoreLocation store) {
         String warning = ClusterFiles.warning(store.pathIfAny());
         if (warning != null) {
             command.commandLine().getErr().println(warning);

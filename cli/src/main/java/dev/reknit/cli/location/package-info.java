@@ -1,6 +1,6 @@
 /**
  * Parses and opens the stores, repositories, sites and keys that arguments name. Start reading at
- * {@link dev.reknit.cli.location.StorePlace}.
+ * {@link dev.reknit.cli.location.StoreLocation}.
  */
 @NullMarked
 package dev.reknit.cli.location;

@@ -1,11 +1,11 @@
 package dev.reknit.cli.render;
 
 import dev.reknit.cli.inspect.Findings;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Snapshot;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -18,7 +18,7 @@ public final class FindingsReport {
     private FindingsReport() {}
 
     /** Returns a summary such as {@code journal from position 1 to 13; 4 checkpoints intact}. */
-    public static String summary(Verification found) {
+    public static String summary(StoreVerification found) {
         String log =
                 found.first() == 0 ? "no journal" : "journal from position " + found.first() + " to " + found.last();
         int count = found.snapshots().size();
@@ -26,8 +26,8 @@ public final class FindingsReport {
     }
 
     /** Prints the findings. {@code hasCopy} omits the advice to repair from a copy, since one was given. */
-    public static void print(Findings findings, StorePlace place, boolean hasCopy, PrintWriter out) {
-        Verification found = findings.verification();
+    public static void print(Findings findings, StoreLocation place, boolean hasCopy, PrintWriter out) {
+        StoreVerification found = findings.verification();
         out.println(summary(found));
         for (Flaw each : found.flaws()) {
             out.println((each.kind() == Flaw.Kind.TORN ? "torn     " : "DAMAGED  ") + each.file() + ", byte "
@@ -93,7 +93,7 @@ public final class FindingsReport {
         return map;
     }
 
-    public static Map<String, Object> asMap(Verification found) {
+    public static Map<String, Object> asMap(StoreVerification found) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("damaged", found.isDamaged());
         map.put("first", found.first());

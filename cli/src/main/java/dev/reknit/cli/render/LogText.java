@@ -3,7 +3,7 @@ package dev.reknit.cli.render;
 import dev.reknit.cli.inspect.LogEvent;
 import dev.reknit.cli.state.StateLine;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,7 +109,7 @@ public final class LogText {
     }
 
     private static String text(LogEvent.Unit event) {
-        UnitRecord unit = event.unit();
+        TransactionRecord unit = event.unit();
         String stores = String.join(", ", unit.stores());
         String objects = names(event.objects());
         return "atomic " + Texts.plain(unit.method()) + ": " + objects

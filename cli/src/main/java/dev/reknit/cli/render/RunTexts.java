@@ -1,7 +1,7 @@
 package dev.reknit.cli.render;
 
 import dev.reknit.cli.exit.CannotException;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.operator.Operations;
@@ -95,7 +95,7 @@ public final class RunTexts {
     }
 
     /** Returns the beginning of the commands for the runs of a store, given the options for its keys. */
-    public static String commandPrefix(StorePlace place, List<String> keys) {
+    public static String commandPrefix(StoreLocation place, List<String> keys) {
         Path folder = place.pathIfAny();
         String where =
                 folder == null ? place.forCommand() : folder.toAbsolutePath().toString();

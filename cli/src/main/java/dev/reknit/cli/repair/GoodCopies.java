@@ -2,7 +2,7 @@ package dev.reknit.cli.repair;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.RepositoryArguments;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
@@ -217,7 +217,7 @@ public final class GoodCopies implements AutoCloseable {
 
     /** Throws if a folder belongs to a member of a replicated group, since the members repair each other. */
     public static void refuseReplica(@Nullable Path folder) {
-        if (folder != null && Files.isRegularFile(folder.resolve("member")) && !new StorePlace(folder).isStore()) {
+        if (folder != null && Files.isRegularFile(folder.resolve("member")) && !new StoreLocation(folder).isStore()) {
             throw new CannotException(
                     folder + " belongs to a member of a replicated group. Start that: it checks its files, and"
                             + " replaces damaged data from the other members.");

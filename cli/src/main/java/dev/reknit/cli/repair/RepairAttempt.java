@@ -28,7 +28,7 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.StagedFolder;
@@ -99,7 +99,7 @@ final class RepairAttempt {
     RepairPlan withOwnPacks() throws IOException {
         restoreFiles(0);
         StoreIndex index = index();
-        if (PackSalvage.isNeeded(index, Verification.of(folder, keys).snapshots())) {
+        if (PackSalvage.isNeeded(index, StoreVerification.of(folder, keys).snapshots())) {
             salvagePacks(index);
         }
         return finish();
@@ -171,7 +171,7 @@ final class RepairAttempt {
     }
 
     private void restoreFiles(long journalFrom) throws IOException {
-        for (Flaw each : Verification.of(folder, keys).flaws()) {
+        for (Flaw each : StoreVerification.of(folder, keys).flaws()) {
             if (!StoreLayout.isSegment(each.file()) && StoreLayout.isData(each.file())) {
                 Repair.correctHeader(folder, each.file());
                 if (StoreLayout.verify(folder, each.file()) == null && each.offset() == 0) {
@@ -224,7 +224,7 @@ final class RepairAttempt {
 
     private Set<String> flawedSnapshots(StoreIndex index) {
         return Stream.of(
-                        Verification.of(folder, keys).flaws(),
+                        StoreVerification.of(folder, keys).flaws(),
                         index.finder().missing(),
                         index.finder().lostBlocks(),
                         index.missingCheckpoints().stream()
@@ -466,7 +466,7 @@ final class RepairAttempt {
     }
 
     private void deleteDamagedSnapshots() throws IOException {
-        for (Flaw each : Verification.of(folder, keys).flaws()) {
+        for (Flaw each : StoreVerification.of(folder, keys).flaws()) {
             if (!StoreLayout.isSegment(each.file())) {
                 folder.delete(each.file());
             }
@@ -478,7 +478,7 @@ final class RepairAttempt {
      * the journal.
      */
     private void markMissingStart() throws IOException {
-        Verification found = Verification.of(folder);
+        StoreVerification found = StoreVerification.of(folder);
         if (found.isDamaged() && !found.withPackedStart().isDamaged()) {
             repairJournal(found.first() - 1);
         }

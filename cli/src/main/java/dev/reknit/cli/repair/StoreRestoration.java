@@ -3,11 +3,11 @@ package dev.reknit.cli.repair;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.inspect.Checkpoint;
 import dev.reknit.cli.inspect.Findings;
-import dev.reknit.cli.inspect.Holdings;
 import dev.reknit.cli.inspect.PointInTime;
 import dev.reknit.cli.inspect.SavedRuns;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.location.Scratch;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
@@ -63,7 +63,7 @@ public record StoreRestoration(
             boolean pausesRuns) {}
 
     /** Restores into a temporary copy of the destination. */
-    public Done rehearse(StorePlace place, boolean replace, WorkProgress progress, Consumer<String> changes)
+    public Done rehearse(StoreLocation place, boolean replace, WorkProgress progress, Consumer<String> changes)
             throws IOException {
         List<Done> done = new ArrayList<>();
         Scratch.with(scratch -> {
@@ -77,7 +77,7 @@ public record StoreRestoration(
                         History.of(from).saveIn(to);
                     }
                 }
-                done.add(run(new StorePlace(scratch), progress));
+                done.add(run(new StoreLocation(scratch), progress));
             }
             changes.accept(
                     !exists
@@ -95,7 +95,7 @@ public record StoreRestoration(
         return millis.get() == 0 ? null : Instant.ofEpochMilli(millis.get());
     }
 
-    public Done run(StorePlace place, WorkProgress progress) throws IOException {
+    public Done run(StoreLocation place, WorkProgress progress) throws IOException {
         List<String> warnings = new ArrayList<>();
         try (Folder folder = progress.of(place.create())) {
             progress.announce("Checking the backup");
@@ -131,9 +131,9 @@ public record StoreRestoration(
         }
     }
 
-    private boolean pausesRuns(Folder folder, StorePlace place) {
+    private boolean pausesRuns(Folder folder, StoreLocation place) {
         try (StoreView store = StoreView.of(folder, keys)) {
-            return new SavedRuns(store, Holdings.of(store), place).isPaused();
+            return new SavedRuns(store, StoreInventory.of(store), place).isPaused();
         } catch (CannotException runsAreUnreadable) {
             return false;
         }
@@ -153,7 +153,7 @@ public record StoreRestoration(
         if (folder == null || !Files.exists(folder)) {
             return;
         }
-        boolean isStore = new StorePlace(folder).isStore();
+        boolean isStore = new StoreLocation(folder).isStore();
         try (var files = Files.list(folder)) {
             if (files.anyMatch(each -> isStore
                             || !(each.endsWith(StoreLayout.LOST_AND_FOUND)

@@ -9,8 +9,8 @@ import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.Shop;
 import dev.reknit.cli.Shops;
 import dev.reknit.cli.inspect.Findings;
-import dev.reknit.cli.inspect.Holdings;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.inspect.StoreInventory;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreView;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class ConsistentViewTest {
             shops.sellInAll(20);
             Shops.compact();
             shops.sell(1);
-            Folder pinned = new StorePlace(folder).pin();
+            Folder pinned = new StoreLocation(folder).pin();
             shops.sellInAll(30);
             Shops.compact();
             shops.delete(1);
@@ -55,7 +55,7 @@ class ConsistentViewTest {
             Findings found = Findings.of(pinned, null);
             assertThat(found.exitCode()).as("%s", found).isZero();
             try (StoreView view = StoreView.of(pinned, null)) {
-                assertThat(Holdings.of(view).all()).hasSize(20);
+                assertThat(StoreInventory.of(view).all()).hasSize(20);
             }
         });
     }

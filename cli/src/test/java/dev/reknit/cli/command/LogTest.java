@@ -8,7 +8,7 @@ import dev.reknit.cli.OrderBook;
 import dev.reknit.cli.Shelf;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
@@ -104,13 +104,13 @@ class LogTest {
 
     @Test
     void atomicCall_isOneLineWithItsObjects() {
-        UnitRecord unit = new UnitRecord(
-                UnitRecord.Kind.DECIDED,
+        TransactionRecord unit = new TransactionRecord(
+                TransactionRecord.Kind.DECIDED,
                 new UUID(0, 0),
                 0,
                 "Bank.transfer(OrderBook,OrderBook)",
                 List.of(),
-                List.of(new UnitRecord.Part(2, 16), new UnitRecord.Part(99, 18)));
+                List.of(new TransactionRecord.Part(2, 16), new TransactionRecord.Part(99, 18)));
         append(new RecordMaker(RecordType.UNIT, unit::write));
         assertThat(Shelf.run("log", folder, "OrderBook", "main").out())
                 .endsWith("  atomic Bank.transfer(OrderBook,OrderBook): com.acme.OrderBook \"main\", object 99\n");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.Shelf;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.state.State;
 import dev.reknit.console.Query;
 import dev.reknit.runtime.encoding.compare.StateNode;
@@ -47,7 +47,7 @@ class ConsoleTest {
     @Test
     void arguments_areHiddenByDefault() throws IOException {
         Shelf.fill(folder);
-        try (ConsoleSession session = new ConsoleSession(new StorePlace(folder), options(false))) {
+        try (ConsoleSession session = new ConsoleSession(new StoreLocation(folder), options(false))) {
             assertThat(get(session, "history", Map.of("name", "com.acme.OrderBook", "key", "main")))
                     .contains("place(…)")
                     .doesNotContain("number =");
@@ -69,7 +69,7 @@ class ConsoleTest {
     @Test
     void commandLogging_showsCallsAndComparesCheckpoints() throws IOException {
         Shelf.fill(folder);
-        try (ConsoleSession session = new ConsoleSession(new StorePlace(folder), options(true))) {
+        try (ConsoleSession session = new ConsoleSession(new StoreLocation(folder), options(true))) {
             Map<String, String> main = Map.of("name", "com.acme.OrderBook", "key", "main");
             assertThat(get(session, "history", main)).contains("place(number = 14", "'remark':'command'");
             assertThat(get(session, "difference", main)).contains("'before':'125','after':'126'");
@@ -83,7 +83,7 @@ class ConsoleTest {
     @Test
     void packedObjects_areFoundAndComparedWithTheirLaterCommits() throws IOException {
         new PackedStore(folder, Shelf.SETTINGS);
-        try (ConsoleSession session = new ConsoleSession(new StorePlace(folder), options(true))) {
+        try (ConsoleSession session = new ConsoleSession(new StoreLocation(folder), options(true))) {
             assertThat(get(session, "objects", Map.of("prefix", PackedStore.town(10))))
                     .contains(PackedStore.town(10), "'next':null")
                     .doesNotContain(PackedStore.town(12));

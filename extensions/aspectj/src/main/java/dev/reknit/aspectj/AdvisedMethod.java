@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.RefusedCallException;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.MethodGuard;
 import dev.reknit.runtime.internal.SetupException;
@@ -36,7 +36,7 @@ final class AdvisedMethod {
 
     private AdvisedMethod(@Nullable MethodGuard guard, @Nullable CheckpointedBody state, @Nullable Method recorded) {
         this.recorded = recorded;
-        this.workflow = recorded != null && Declared.of(recorded).annotation(Workflow.class) != null;
+        this.workflow = recorded != null && AnnotationLookup.of(recorded).annotation(Workflow.class) != null;
         this.guard = guard;
         this.state = state;
     }
@@ -54,14 +54,14 @@ final class AdvisedMethod {
         if (isNobodys(method)) {
             return UNGUARDED;
         }
-        Declared declared = Declared.of(method);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         Method recorded =
-                declared.annotation(Workflow.class) != null || declared.annotation(Step.class) != null ? method : null;
+                annotationLookup.annotation(Workflow.class) != null || annotationLookup.annotation(Step.class) != null ? method : null;
         Optional<String> refusal = Refusals.reason(method);
         if (refusal.isPresent()) {
             throw new SetupException(Refusals.site(method) + " was not called: " + refusal.get(), null);
         }
-        Checkpointed checkpointed = declared.annotation(Checkpointed.class);
+        Checkpointed checkpointed = annotationLookup.annotation(Checkpointed.class);
         CheckpointedBody state = checkpointed == null
                 ? null
                 : new CheckpointedBody(CheckpointGate.create(lookup, name, type.toMethodDescriptorString()));

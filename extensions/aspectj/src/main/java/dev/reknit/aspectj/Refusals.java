@@ -12,7 +12,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.preset.Resilient;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.event.ConfigurationEvent;
@@ -162,8 +162,8 @@ final class Refusals {
      */
     private static Stream<Class<? extends Annotation>> policies(Method method) {
         boolean bodiless = isBodiless(method);
-        Declared declared = Declared.of(method);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         return Stream.concat(ON_CLASSES.stream(), Stream.of(Redundant.class, Journaled.class, Atomic.class))
-                .filter(each -> bodiless ? method.isAnnotationPresent(each) : declared.annotation(each) != null);
+                .filter(each -> bodiless ? method.isAnnotationPresent(each) : annotationLookup.annotation(each) != null);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import java.io.IOException;
@@ -71,7 +71,7 @@ class TwoEnginesTest {
     void ajcFirst_reknitSkipsTheClassAndReportsIt() throws Exception {
         byCompiler();
         assertThat(aspectCalls(Files.readAllBytes(file))).isTrue();
-        Weaving second = byReknit();
+        WeaveResult second = byReknit();
         assertThat(second.classFile()).isNull();
         assertThat(second.report().guards()).isEmpty();
         assertThat(second.report().problems())
@@ -146,7 +146,7 @@ class TwoEnginesTest {
         isTriedThreeTimes();
     }
 
-    private Weaving byReknit() throws IOException {
+    private WeaveResult byReknit() throws IOException {
         return Weaver.standard().weave(Files.readAllBytes(file), index());
     }
 

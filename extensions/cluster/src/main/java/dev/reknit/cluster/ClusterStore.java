@@ -8,17 +8,17 @@ import dev.reknit.cluster.internal.calls.PendingCalls;
 import dev.reknit.cluster.internal.calls.Reads;
 import dev.reknit.cluster.internal.config.ClusterSettings;
 import dev.reknit.cluster.internal.config.Tls;
-import dev.reknit.cluster.internal.members.Admission;
+import dev.reknit.cluster.internal.members.ClusterJoin;
 import dev.reknit.cluster.internal.members.FormerStore;
 import dev.reknit.cluster.internal.members.Health;
-import dev.reknit.cluster.internal.members.Listeners;
+import dev.reknit.cluster.internal.members.NonVotingMembers;
 import dev.reknit.cluster.internal.members.Membership;
 import dev.reknit.cluster.internal.members.ProtocolNegotiation;
 import dev.reknit.cluster.internal.members.Reports;
 import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.objects.ClusterObjects;
 import dev.reknit.cluster.internal.objects.Compaction;
-import dev.reknit.cluster.internal.objects.Comparison;
+import dev.reknit.cluster.internal.objects.DivergenceRepair;
 import dev.reknit.cluster.internal.objects.Erasure;
 import dev.reknit.cluster.internal.objects.Outcomes;
 import dev.reknit.cluster.internal.objects.Snapshots;
@@ -79,11 +79,11 @@ final class ClusterStore implements ReplicatedStore {
     private final Reports reports;
     private final ProtocolNegotiation protocol;
     private final Membership membership;
-    private final Admission admission;
+    private final ClusterJoin clusterJoin;
     private final ClockExchange clock;
     private final ReplicaStandIns standIns;
     private final Compaction compaction;
-    private final Comparison comparison;
+    private final DivergenceRepair divergenceRepair;
     private final Outcomes outcomes;
     private final PendingCalls pending;
     private final Snapshots snapshots;
@@ -124,12 +124,12 @@ final class ClusterStore implements ReplicatedStore {
                 reports,
                 former,
                 protocol,
-                new Listeners(settings, node, reports, monitor));
-        admission = new Admission(settings, node, reports, membership, monitor);
+                new NonVotingMembers(settings, node, reports, monitor));
+        clusterJoin = new ClusterJoin(settings, node, reports, membership, monitor);
         standIns = new ReplicaStandIns(settings.name(), this, settings.loader(), environment);
         StateTransfers transfers = new StateTransfers(node, state, connections, reads, monitor);
         compaction = new Compaction(settings, state, transfers, standIns);
-        comparison = new Comparison(settings, node, state, connections, compaction, transfers, monitor);
+        divergenceRepair = new DivergenceRepair(settings, node, state, connections, compaction, transfers, monitor);
         outcomes = new Outcomes(settings, node, state, connections, calls, reads, compaction, transfers, monitor);
         snapshots = new Snapshots(settings, node, state, compaction, calls, reads);
         erasure = new Erasure(settings, node, state, snapshots, former, calls, reads, reports);
@@ -142,7 +142,7 @@ final class ClusterStore implements ReplicatedStore {
         new Appends(settings, node, state, pending, clock).answer(service);
         calls.answer(service, state);
         membership.answer(service);
-        comparison.answer(service);
+        divergenceRepair.answer(service);
         outcomes.answer(service);
         transfers.answer(service, compaction::compact);
         pending.proposeBy(outcomes::propose);
@@ -235,7 +235,7 @@ final class ClusterStore implements ReplicatedStore {
             monitor.recordPoll(all, quorum);
             health.update(all, membership::resign);
             checkMemberList();
-            admission.step(all);
+            clusterJoin.step(all);
             protocol.negotiate(node.leads() && state.protocol() < Protocol.NEWEST ? reports.withListeners(all) : all);
         }
         return health.isReady();
@@ -264,7 +264,7 @@ final class ClusterStore implements ReplicatedStore {
     private boolean maintainObjects() {
         state.instances().forgetCollected();
         if (node.leader() != null && state.isFormed(settings)) {
-            comparison.step();
+            divergenceRepair.step();
             objects.importRecovered();
             if (former.needsReconciling()) {
                 reads.awaitNewest("The import");

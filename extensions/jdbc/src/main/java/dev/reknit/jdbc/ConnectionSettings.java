@@ -4,9 +4,9 @@ import dev.reknit.jdbc.connection.Connections;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.connection.DriverConnector;
 import dev.reknit.jdbc.connection.Drivers;
-import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.store.StoreSettings;
 import java.net.URL;
 import java.sql.Driver;
@@ -54,7 +54,7 @@ record ConnectionSettings(
         if (values.apply(URL).isEmpty() || !values.apply(DATA_SOURCE).isEmpty()) {
             return Database.of(pooled(), null, timeoutMillis, loader);
         }
-        String url = Places.url(prefix + URL, values.apply(URL));
+        String url = DatabaseNames.url(prefix + URL, values.apply(URL));
         DriverConnector connector = new DriverConnector(driver(url), url, values.apply(USER), values.apply(PASSWORD));
         return Database.of(Connections.own(connector), connector.place(), timeoutMillis, loader);
     }
@@ -68,7 +68,7 @@ record ConnectionSettings(
                     name.isEmpty()
                             ? prefix + URL + " is missing. Set it to a url such as jdbc:postgresql://localhost/shop,"
                                     + " or register a data source with DataSources"
-                            : prefix + DATA_SOURCE + " = " + Places.of(name) + ": there is no such data source."
+                            : prefix + DATA_SOURCE + " = " + DatabaseNames.of(name) + ": there is no such data source."
                                     + " Register it with DataSources before its first use");
         }
         for (String each : List.of(URL, USER, PASSWORD, DRIVER)) {
@@ -85,10 +85,10 @@ record ConnectionSettings(
      */
     private Driver driver(String url) {
         String name = values.apply(DRIVER);
-        List<Driver> drivers = Parts.of(Driver.class, loader);
+        List<Driver> drivers = Services.of(Driver.class, loader);
         Driver found = Drivers.find(drivers, url, name);
         if (found == null) {
-            String setting = name.isEmpty() ? URL + " = " + Places.of(url) : DRIVER + " = " + name;
+            String setting = name.isEmpty() ? URL + " = " + DatabaseNames.of(url) : DRIVER + " = " + name;
             throw new IllegalArgumentException(prefix + setting + ": " + Drivers.missing(drivers, url, name));
         }
         return found;

@@ -12,7 +12,7 @@ import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.shared.JdbcSharedStoreLocator;
 import dev.reknit.jdbc.shared.ObjectRows;
 import dev.reknit.jdbc.sql.Durations;
-import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.store.Folder;
@@ -48,7 +48,7 @@ public final class JdbcFolderLocator implements FolderLocator {
             return held;
         } catch (IOException e) {
             throw new StoreException(
-                    "Cannot read who has what in " + Places.of(place) + ": " + e.getMessage() + ".", e);
+                    "Cannot read who has what in " + DatabaseNames.of(place) + ": " + e.getMessage() + ".", e);
         }
     }
 
@@ -64,12 +64,12 @@ public final class JdbcFolderLocator implements FolderLocator {
             }
             return objects;
         } catch (IOException e) {
-            throw new StoreException("Cannot list the objects in " + Places.of(url) + ": " + e.getMessage() + ".", e);
+            throw new StoreException("Cannot list the objects in " + DatabaseNames.of(url) + ": " + e.getMessage() + ".", e);
         }
     }
 
     @Override
-    public Folder look(String place) {
+    public Folder openForReading(String place) {
         return JdbcFolderView.of(connect(place).allowingStandby(), name(place));
     }
 

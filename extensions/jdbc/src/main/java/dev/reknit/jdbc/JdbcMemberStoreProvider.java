@@ -1,7 +1,7 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.jdbc.connection.Drivers;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.quorum.MemberStore;
 import dev.reknit.runtime.quorum.MemberStoreProvider;
 import java.sql.Driver;
@@ -24,7 +24,7 @@ public final class JdbcMemberStoreProvider implements MemberStoreProvider {
 
     @Override
     public MemberStore open(String address, @Nullable ClassLoader loader) {
-        List<Driver> drivers = Parts.of(Driver.class, loader);
+        List<Driver> drivers = Services.of(Driver.class, loader);
         Driver driver = Drivers.find(drivers, address, "");
         if (driver == null) {
             throw new IllegalArgumentException(Drivers.missing(drivers, address, ""));

@@ -5,7 +5,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Redundant;
 import dev.reknit.Replicated;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.spring.ReknitProperties.Check;
@@ -130,11 +130,11 @@ final class WeavingCheck implements SmartInitializingSingleton {
 
     /** Returns whether a method needs weaving, also considering inherited annotations and meta-annotations. */
     private static boolean needsWeaving(Method method) {
-        Declared declared = Declared.of(method);
-        return (declared.isGuarded() && !declared.isWoven())
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
+        return (annotationLookup.isGuarded() && !annotationLookup.isWoven())
                 || (!Modifier.isAbstract(method.getModifiers())
                         && OF_STATE.stream()
                                 .anyMatch(each ->
-                                        declared.mentions(each.getSimpleName()) && declared.annotation(each) != null));
+                                        annotationLookup.mentions(each.getSimpleName()) && annotationLookup.annotation(each) != null));
     }
 }

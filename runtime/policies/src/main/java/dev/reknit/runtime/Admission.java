@@ -49,7 +49,7 @@ public interface Admission {
     Admission DETOUR = new Admission() {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
-            throw Detour.TAKEN;
+            throw SlowPathSignal.TAKEN;
         }
 
         @Override
@@ -64,7 +64,7 @@ public interface Admission {
      * @param self the object; null in a static method
      * @param key the argument whose parameter is marked as the key; null if none is
      * @return a ticket, which is neither {@link #NOT_ENTERED} nor {@link #LEFT}
-     * @throws Throwable to reject the call, which the enclosing policies see as its outcome; or {@link Detour}, to let
+     * @throws Throwable to reject the call, which the enclosing policies see as its outcome; or {@link SlowPathSignal}, to let
      *     {@link Layer#before} decide
      */
     long enter(@Nullable Object self, @Nullable Object key) throws Throwable;

@@ -9,7 +9,7 @@ import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
-import dev.reknit.runtime.internal.KeptChanges;
+import dev.reknit.runtime.internal.LateAttemptChanges;
 import dev.reknit.runtime.internal.TransientErrors;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
@@ -67,7 +67,7 @@ final class AlternateMethods {
     static Invoker inStateScope(Method alternate, Invoker plain, GuardedMethod guarded) {
         Method method = guarded.method();
         MethodHandles.Lookup lookup = guarded.lookup();
-        Declared ofAlternate = Declared.of(alternate);
+        AnnotationLookup ofAlternate = AnnotationLookup.of(alternate);
         if (mayRunElsewhere(ofAlternate, guarded)) {
             return plain;
         }
@@ -82,7 +82,7 @@ final class AlternateMethods {
                 && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
             Site site = new Site(alternate.getDeclaringClass(), GuardedMethod.describe(alternate));
             // An alternate that uses no mutable state can answer even if the locks are not available.
-            boolean locks = guarded.declared().needsLocks(alternate);
+            boolean locks = guarded.annotationLookup().needsLocks(alternate);
             return atomic
                     ? durableScope().aroundAtomic(lookup, method, plain, site, locks)
                     : durableScope().around(lookup, method, plain);
@@ -91,14 +91,14 @@ final class AlternateMethods {
             return plain;
         }
         // The state module depends on this one, so its scope is loaded by name.
-        return Parts.own(StandInScope.class, "state.AlternateScope").around(lookup, method, plain);
+        return Services.own(StandInScope.class, "state.AlternateScope").around(lookup, method, plain);
     }
 
     /**
      * Returns whether an alternate may run on another thread or machine. It would wait there for the object's lock, so
      * no scope may enclose it.
      */
-    private static boolean mayRunElsewhere(Declared ofAlternate, GuardedMethod guarded) {
+    private static boolean mayRunElsewhere(AnnotationLookup ofAlternate, GuardedMethod guarded) {
         Timeout timeout = ofAlternate.annotation(Timeout.class);
         return guarded.asynchronous()
                 || ofAlternate.annotation(Hedge.class) != null
@@ -110,7 +110,7 @@ final class AlternateMethods {
     private static Invoker notingCommit(Invoker plain, Method method) {
         return (self, arguments) -> {
             Object result = plain.invoke(self, arguments);
-            KeptChanges.add(method);
+            LateAttemptChanges.add(method);
             return result;
         };
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AttemptStages {
     private final Run run;
-    private final Way way;
+    private final PolicyChain chain;
 
     /** The adapter of the results; null if they are not deferred. */
     private @Nullable DeferredResult<?> kind;
@@ -42,9 +42,9 @@ final class AttemptStages {
     /** Whether the next future counts as having no dependents, because its only one was a {@link PendingCall}. */
     private boolean wasUnobserved;
 
-    AttemptStages(Run run, Way way) {
+    AttemptStages(Run run, PolicyChain chain) {
         this.run = run;
-        this.way = way;
+        this.chain = chain;
     }
 
     /** Sets how a deferred result is started, and how its remaining work is found. Call it before the driver exists. */
@@ -166,7 +166,7 @@ final class AttemptStages {
         if (Stages.isMinimal(future) || HttpTypes.dropsResponseWhenCancelled(future)) {
             return true;
         }
-        boolean needsOutcome = way.hasCloseableValues() || (work != null && !future.isDone());
+        boolean needsOutcome = chain.hasCloseableValues() || (work != null && !future.isDone());
         return needsOutcome && (wasUnobserved || Stages.isUnobserved(future));
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Lets a call enter a woven method without passing its policies, because a {@link MethodGuard} applies them further
  * out. Unlike a direct call of the body, it passes other instrumentation of the method, such as a spy.
  *
- * <p>The caller marks its thread. The gate sends a marked call on the {@link Detour}, clears the mark and runs the
+ * <p>The caller marks its thread. The gate sends a marked call on the {@link SlowPathSignal}, clears the mark and runs the
  * body, so recursive calls are guarded as usual. Only gates that have a bypass look for the mark.
  *
  * <p>An unmarked call that {@linkplain ContainerTransactions#lacksTransaction lacks its transaction} takes the same
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class Bypass {
     private static final ThreadLocal<@Nullable Bypass> MARK = new ThreadLocal<>();
 
-    private final Way way;
+    private final PolicyChain chain;
 
     Bypass(Guarded method) {
-        way = Way.ofBypass(method);
+        chain = PolicyChain.ofBypass(method);
     }
 
     /** Calls the woven method with this thread marked. Wraps a failure that occurs while the mark is still set. */
@@ -48,27 +48,27 @@ final class Bypass {
 
     private @Nullable ContainerTransactions lackingTransaction(@Nullable Object self) {
         for (ContainerTransactions each : ContainerTransactions.OPEN) {
-            if (self != null && each.lacksTransaction(self, way.method().method())) {
+            if (self != null && each.lacksTransaction(self, chain.method().method())) {
                 return each;
             }
         }
         return null;
     }
 
-    Way way() {
-        return way;
+    PolicyChain chain() {
+        return chain;
     }
 
     /** Executes a call for which {@link #takes} returned true, and returns its result as a finished run. */
     Run runBody(@Nullable Object self, @Nullable Object[] arguments) {
         ContainerTransactions container = isMarked() ? null : lackingTransaction(self);
         MARK.set(null);
-        Run run = new Run(way, self, arguments, /* tickets= */ null, /* body= */ null, /* timedFor= */ 0);
+        Run run = new Run(chain, self, arguments, /* tickets= */ null, /* body= */ null, /* timedFor= */ 0);
         try {
             run.succeed(
                     container == null || self == null
-                            ? way.method().body().invoke(self, arguments)
-                            : container.callInTransactions(self, way.method().method(), arguments));
+                            ? chain.method().body().invoke(self, arguments)
+                            : container.callInTransactions(self, chain.method().method(), arguments));
         } catch (Throwable failure) {
             throw Gate.undeclared(failure);
         }

@@ -43,7 +43,7 @@ public final class CallSites {
     static Gate sharedGate(MethodHandles.Lookup owner, String method, String descriptor) {
         GuardTarget target = new GuardTarget.Named(owner, method, descriptor, /* isWrapper= */ false);
         return (Gate)
-                constant(owner.lookupClass(), Gate.class, method + descriptor, () -> Gate.create(target, Way.SLOTS));
+                constant(owner.lookupClass(), Gate.class, method + descriptor, () -> Gate.create(target, PolicyChain.SLOTS));
     }
 
     /** Returns whether this class has created a gate for a method with a name. */

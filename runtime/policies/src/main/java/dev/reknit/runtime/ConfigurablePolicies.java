@@ -30,9 +30,9 @@ final class ConfigurablePolicies
 
     @Override
     public Optional<Policies.On> on(Method method, Class<? extends Annotation> annotation) {
-        Declared declared = Declared.of(method);
-        return declared.annotation(annotation) == null
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
+        return annotationLookup.annotation(annotation) == null
                 ? Optional.empty()
-                : Optional.of(declared.isOfMethod(annotation) ? Policies.On.METHOD : Policies.On.CLASS);
+                : Optional.of(annotationLookup.isOfMethod(annotation) ? Policies.On.METHOD : Policies.On.CLASS);
     }
 }

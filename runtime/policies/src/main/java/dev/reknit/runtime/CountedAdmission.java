@@ -23,7 +23,7 @@ record CountedAdmission(
     public long enter(@Nullable Object self, @Nullable Object key) throws Throwable {
         int timedFor = sampling == null ? 0 : sampling.pick();
         if (timedFor > 0) {
-            throw Detour.timed(timedFor);
+            throw SlowPathSignal.timed(timedFor);
         }
         long ticket = admission.enter(self, key);
         return ticket == QUIET ? COUNTED : ticket;

@@ -7,25 +7,25 @@ import org.jspecify.annotations.Nullable;
 
 /** A guarded call that is executed only when the work of its result is requested, such as by a subscription. */
 record DeferredCall(
-        Way way,
+        PolicyChain chain,
         DeferredResult<?> kind,
         @Nullable Object self,
         @Nullable Object[] arguments,
         @Nullable Attempt body) implements DeferredResult.Call<Object> {
     /** Returns a finished run whose value is the deferred result for the caller. */
-    static Run answered(Way way, @Nullable Object self, @Nullable Object[] arguments, @Nullable Attempt body) {
-        DeferredResult<?> kind = way.deferred();
+    static Run answered(PolicyChain chain, @Nullable Object self, @Nullable Object[] arguments, @Nullable Attempt body) {
+        DeferredResult<?> kind = chain.deferred();
         if (kind == null) {
-            throw new IllegalArgumentException(way.method().site() + " returns when its work is done");
+            throw new IllegalArgumentException(chain.method().site() + " returns when its work is done");
         }
-        return new Run(way, arguments, new DeferredCall(way, kind, self, arguments, body).answer());
+        return new Run(chain, arguments, new DeferredCall(chain, kind, self, arguments, body).answer());
     }
 
     /** Creates the deferred result. An exception of the adapter reaches the caller. */
     private @Nullable Object answer() {
         if (kind instanceof SuspendFunction function) {
             if (body != null) {
-                throw new IllegalStateException(way.method().site()
+                throw new IllegalStateException(chain.method().site()
                         + " is a suspend function, which a proxy cannot guard; move its policies to a"
                         + " function with a body that calls it");
             }
@@ -42,22 +42,22 @@ record DeferredCall(
     @Override
     @SuppressWarnings("unchecked") // PendingCall checks the type of the result.
     public CompletableFuture<@Nullable Object> make(Function<Object, ? extends CompletionStage<?>> work) {
-        Way direct = work instanceof LazyCall<?> subscription && PendingCall.suits(subscription)
-                ? way.ofSubscription()
+        PolicyChain direct = work instanceof LazyCall<?> subscription && PendingCall.suits(subscription)
+                ? chain.ofSubscription()
                 : null;
         return direct == null ? make(work, value -> null) : makeOnFastPath(direct, (LazyCall<Object>) work);
     }
 
     /** Makes the first attempt as the wrapper of a method that returns a stage does. */
-    private CompletableFuture<@Nullable Object> makeOnFastPath(Way direct, LazyCall<Object> subscription) {
+    private CompletableFuture<@Nullable Object> makeOnFastPath(PolicyChain direct, LazyCall<Object> subscription) {
         PendingPath path = direct.pendingPath();
         long[] tickets = path.newTickets();
         Object result;
         try {
             path.enter(tickets, self, arguments);
-            result = body == null ? way.method().body().invoke(self, arguments) : body.make();
+            result = body == null ? chain.method().body().invoke(self, arguments) : body.make();
         } catch (Throwable failure) {
-            int timedFor = failure instanceof Detour detour ? detour.timedFor : 0;
+            int timedFor = failure instanceof SlowPathSignal signal ? signal.timedFor : 0;
             return driver(direct, tickets, subscription, timedFor).failed(failure);
         }
         PendingCall pending = PendingCall.begin(direct, tickets, result, self, arguments, body, subscription);
@@ -66,7 +66,7 @@ record DeferredCall(
                 : driver(direct, tickets, subscription, /* timedFor= */ 0).follow(result);
     }
 
-    private StageDriver driver(Way direct, long[] tickets, LazyCall<Object> subscription, int timedFor) {
+    private StageDriver driver(PolicyChain direct, long[] tickets, LazyCall<Object> subscription, int timedFor) {
         Run run;
         try {
             run = new Run(direct, self, arguments, tickets, body, timedFor);
@@ -82,8 +82,8 @@ record DeferredCall(
     public CompletableFuture<@Nullable Object> make(
             Function<Object, ? extends CompletionStage<?>> work,
             Function<Object, @Nullable CompletableFuture<?>> rest) {
-        Run run = new Run(way, self, arguments, /* tickets= */ null, body, /* timedFor= */ 1);
+        Run run = new Run(chain, self, arguments, /* tickets= */ null, body, /* timedFor= */ 1);
         run.stages().deferBy(kind, work, rest);
-        return new StageDriver(run).failed(Detour.TAKEN);
+        return new StageDriver(run).failed(SlowPathSignal.TAKEN);
     }
 }

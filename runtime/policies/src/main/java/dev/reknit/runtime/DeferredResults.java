@@ -48,8 +48,8 @@ final class DeferredResults {
         DeferredResult<?> adapter = of(method);
         String result = method.getReturnType().getName();
         String artifact =
-                adapter != null || !mayHaveAdapter(method.getReturnType()) ? null : Parts.adapterArtifact(result);
-        if (artifact != null && (owner == null || Declared.of(method, owner).hasPolicies())) {
+                adapter != null || !mayHaveAdapter(method.getReturnType()) ? null : Services.adapterArtifact(result);
+        if (artifact != null && (owner == null || AnnotationLookup.of(method, owner).hasPolicies())) {
             throw new IncompleteRuntimeException(
                     method.getDeclaringClass().getName() + "." + GuardedMethod.describe(method) + " returns " + result
                             + ", which cannot be guarded without its adapter. Add the dependency " + artifact,
@@ -61,7 +61,7 @@ final class DeferredResults {
     /** Spares ordinary results the search for services. */
     private static boolean mayHaveAdapter(Class<?> type) {
         return !isPlain(type.getName())
-                && (type.getTypeParameters().length > 0 || Parts.adapterArtifact(type.getName()) != null);
+                && (type.getTypeParameters().length > 0 || Services.adapterArtifact(type.getName()) != null);
     }
 
     private static @Nullable DeferredResult<?> registered(Class<?> type, @Nullable ClassLoader loader) {
@@ -104,7 +104,7 @@ final class DeferredResults {
     }
 
     private static List<DeferredResult<?>> find(ClassLoader loader) {
-        return Parts.of(DeferredResult.class, loader).stream()
+        return Services.of(DeferredResult.class, loader).stream()
                 .<DeferredResult<?>>map(each -> each)
                 .toList();
     }

@@ -16,7 +16,7 @@ import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.time.Watch;
 import dev.reknit.runtime.view.ProgramView;
-import dev.reknit.runtime.view.Viewed;
+import dev.reknit.runtime.view.ViewContributor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,10 +93,10 @@ public final class Environment {
     private final Metrics metrics = new Metrics(/* switched= */ callbacks, /* broken= */ callbacks);
 
     /**
-     * The cached {@code Way}s (resolved policy chains) of each gate in this environment. Those of the system
+     * The cached {@code PolicyChain}s (resolved policy chains) of each gate in this environment. Those of the system
      * environment are held by the gates themselves.
      */
-    private final Map<Gate, WayCache> ways = new ConcurrentHashMap<>();
+    private final Map<Gate, ChainCache> chains = new ConcurrentHashMap<>();
 
     private final List<PlanListener> planListeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> stateListeners = new CopyOnWriteArrayList<>();
@@ -247,7 +247,7 @@ public final class Environment {
     /**
      * Binds this environment to the current thread, and makes it the default for all threads without a binding, until
      * the result is closed. This is for tests of servers, whose threads were started before the test. {@linkplain #part
-     * Parts} still come from the system environment, which has the stores and locks open.
+     * Services} still come from the system environment, which has the stores and locks open.
      *
      * @throws IllegalStateException if another environment is already the default in this way
      * @hidden Internal; not part of the API.
@@ -331,7 +331,7 @@ public final class Environment {
      */
     public ProgramView view() {
         List<Record> others = new ArrayList<>();
-        for (States.Entry<Viewed> each : states.all(Viewed.class)) {
+        for (States.Entry<ViewContributor> each : states.all(ViewContributor.class)) {
             others.addAll(each.state().views(each.toString(), clock));
         }
         return ProgramView.of(states.methods().stream().map(MethodStatus::view).toList(), others);
@@ -532,8 +532,8 @@ public final class Environment {
     }
 
     /** Returns the ways of a gate, creating the cache on first use. Not for the system environment. */
-    WayCache ways(Gate gate) {
-        return ways.computeIfAbsent(gate, each -> each.waysIn(this));
+    ChainCache chains(Gate gate) {
+        return chains.computeIfAbsent(gate, each -> each.chainsIn(this));
     }
 
     /**
@@ -575,7 +575,7 @@ public final class Environment {
                 // The gates hold the ways of the system environment themselves.
                 FastPaths.gates().forEach(each -> each.renew(concerned));
             } else {
-                ways.replaceAll((gate, known) -> known.renewed(concerned));
+                chains.replaceAll((gate, known) -> known.renewed(concerned));
             }
         } finally {
             sharedByPlans.forEach(each -> each.state().replanned());

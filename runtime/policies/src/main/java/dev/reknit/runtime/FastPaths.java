@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Controls when gates may skip looking up the environment and the receiver's {@code Way}, its resolved policy chain. A
+ * Controls when gates may skip looking up the environment and the receiver's {@code PolicyChain}, its resolved policy chain. A
  * gate caches the result in plain fields, and this class clears those fields whenever the result may be stale. While
  * any thread is bound to an environment, no gate caches anything. Nor does it while {@link SystemTime} is paused after
  * a shutdown, because the lookup of the next call must end the pause.
@@ -44,9 +44,9 @@ final class FastPaths {
      * Lets a gate cache a way of the system environment, unless an environment is bound, or the way no longer counts,
      * publishes and marks calls as the environment requires.
      */
-    static synchronized void cacheWay(Gate gate, WayCache source, Way way) {
-        if (bindings == 0 && way.isAsWanted() && !SystemTime.isPaused()) {
-            gate.cacheWay(source, way);
+    static synchronized void cacheChain(Gate gate, ChainCache source, PolicyChain chain) {
+        if (bindings == 0 && chain.isAsWanted() && !SystemTime.isPaused()) {
+            gate.cacheChain(source, chain);
         }
     }
 

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * A <i>slot</i> is the position of an admission, and its <i>ticket</i> is what {@code enter} returns for {@code leave}.
  * A method whose annotations need no admission has one <i>optional</i> slot, for settings and meters, which it enters
  * only if {@link #begin} returns a way.
- * A call that needs a run before its first attempt takes the <i>detour</i>: a {@link Detour} is thrown into the
+ * A call that needs a run before its first attempt takes the <i>detour</i>: a {@link SlowPathSignal} is thrown into the
  * wrapper's catch block, which passes it to {@link #failed}.
  *
  * <p>Each call site of an admission has its own JIT profile, so the policies can be inlined.
@@ -98,22 +98,22 @@ public final class Gate {
      * The way for instances of the declaring class, or for a static method; null while unknown. Not volatile, for the
      * same reason as {@code quiet}.
      */
-    private @Nullable Way ownWay;
+    private @Nullable PolicyChain ownChain;
 
     /** The way of the first receiver class seen. Not volatile, for the same reason as {@code quiet}. */
-    private Way way = Way.UNKNOWN;
+    private PolicyChain chain = PolicyChain.UNKNOWN;
 
     /** Checks that enough stack is left for the work of the runtime. */
     private final StackReserve stackReserve = new StackReserve();
 
     /**
-     * The check for results with unfinished work, created by the first {@link #look}. Not volatile: a race only repeats
+     * The check for results with unfinished work, created by the first {@link #checkResult}. Not volatile: a race only repeats
      * a report.
      */
-    private @Nullable LaterWork laterWork;
+    private @Nullable UnfinishedResults unfinishedResults;
 
     /** The ways in the system environment; null until one is needed. */
-    private volatile @Nullable WayCache ways;
+    private volatile @Nullable ChainCache chains;
 
     /**
      * The bypass; null unless a proxy applies the policies for some calls. A gate with a bypass does not cache a fast
@@ -165,29 +165,29 @@ public final class Gate {
     }
 
     /** Begins a call of a method with the optional slot. Returns its way; null if the call need not enter that slot. */
-    public @Nullable Way begin(@Nullable Object self) {
-        return quiet ? null : beginWithWay(self);
+    public @Nullable PolicyChain begin(@Nullable Object self) {
+        return quiet ? null : beginWithChain(self);
     }
 
-    private @Nullable Way beginWithWay(@Nullable Object self) {
-        Way known = way;
+    private @Nullable PolicyChain beginWithChain(@Nullable Object self) {
+        PolicyChain known = chain;
         if (known.type != (self == null ? null : self.getClass())) {
             if (tryQuietPath()) {
                 return null;
             }
             try {
-                known = lookUpWay(self);
+                known = lookUpChain(self);
             } catch (IllegalStateException notSetUp) {
                 // The wrapper would take the exception for that of an attempt. The detour repeats the set-up instead.
-                throw Detour.TAKEN;
+                throw SlowPathSignal.TAKEN;
             }
         }
         return known.isQuiet() ? null : known;
     }
 
     /** Returns the tickets of a call with the optional slot; null if the call has no way. */
-    public static long @Nullable [] tickets(@Nullable Way callWay, long ticket) {
-        return callWay == null ? null : new long[] {ticket};
+    public static long @Nullable [] tickets(@Nullable PolicyChain callChain, long ticket) {
+        return callChain == null ? null : new long[] {ticket};
     }
 
     /**
@@ -211,7 +211,7 @@ public final class Gate {
     private boolean isUnconfigured() {
         ClassLoader loader = target.site().owner().getClassLoader();
         return declaredQuiet
-                && ways == null
+                && chains == null
                 && bypass == null
                 && !AttemptMark.isUsed()
                 && !Environment.system().metrics().countsSuccesses()
@@ -224,9 +224,9 @@ public final class Gate {
      *
      * @param self the receiver; null for a static method
      */
-    public Way ownWay(@Nullable Object self) {
-        Way known = ownWay;
-        return known != null ? known : lookUpWay(self);
+    public PolicyChain ownChain(@Nullable Object self) {
+        PolicyChain known = ownChain;
+        return known != null ? known : lookUpChain(self);
     }
 
     /** Returns the position and limit of a buffer, which the wrapper passes after its tickets if an attempt fails. */
@@ -235,24 +235,24 @@ public final class Gate {
     }
 
     /** Returns the way for a receiver, which is null for a static method. */
-    public Way way(@Nullable Object self) {
-        Way known = way;
-        return known.type == (self == null ? null : self.getClass()) ? known : lookUpWay(self);
+    public PolicyChain chain(@Nullable Object self) {
+        PolicyChain known = chain;
+        return known.type == (self == null ? null : self.getClass()) ? known : lookUpChain(self);
     }
 
     /** Finds the way for a receiver in the current environment, and caches it in this gate if possible. */
-    private Way lookUpWay(@Nullable Object self) {
+    private PolicyChain lookUpChain(@Nullable Object self) {
         SystemTime.resume(); // As in tryQuietPath().
         Bypass bypassing = bypassOf(self);
         if (bypassing != null) {
-            return bypassing.way();
+            return bypassing.chain();
         }
         Environment environment = Environment.current();
-        WayCache cache = ways(environment);
+        ChainCache cache = chains(environment);
         // asWanted() selects the variant that counts, publishes or marks calls as the environment now requires.
-        Way found = cache.of(self == null ? null : self.getClass()).asWanted();
+        PolicyChain found = cache.of(self == null ? null : self.getClass()).asWanted();
         if (environment == Environment.system() && bypass == null && isWorthCaching(found)) {
-            FastPaths.cacheWay(this, cache, found);
+            FastPaths.cacheChain(this, cache, found);
         }
         return found;
     }
@@ -260,27 +260,27 @@ public final class Gate {
     /**
      * Returns whether a way would set one of the three shortcuts. Checked first, because caching takes a global lock.
      */
-    private boolean isWorthCaching(Way found) {
-        return way == Way.UNKNOWN
-                || (ownWay == null && found.type == target.site().owner())
+    private boolean isWorthCaching(PolicyChain found) {
+        return chain == PolicyChain.UNKNOWN
+                || (ownChain == null && found.type == target.site().owner())
                 || (mayBeQuiet() && !quiet && found.isQuiet());
     }
 
     // ---- the ways of each environment, and the bypass
 
-    WayCache ways(Environment environment) {
+    ChainCache chains(Environment environment) {
         if (environment != Environment.system()) {
-            return environment.ways(this);
+            return environment.chains(this);
         }
-        WayCache known = ways;
-        return known != null ? known : createSystemWays();
+        ChainCache known = chains;
+        return known != null ? known : createSystemChains();
     }
 
-    private synchronized WayCache createSystemWays() {
-        WayCache known = ways;
+    private synchronized ChainCache createSystemChains() {
+        ChainCache known = chains;
         if (known == null) {
-            known = waysIn(Environment.system());
-            ways = known;
+            known = chainsIn(Environment.system());
+            chains = known;
         }
         return known;
     }
@@ -306,16 +306,16 @@ public final class Gate {
     }
 
     /** Creates an empty cache of ways for an environment. */
-    WayCache waysIn(Environment environment) {
+    ChainCache chainsIn(Environment environment) {
         StackReserve.require();
-        return WayCache.of(target, environment, slots);
+        return ChainCache.of(target, environment, slots);
     }
 
     /** Rebuilds the existing plans of the system environment from its configuration. */
     synchronized void renew(Predicate<Target> concerned) {
-        WayCache known = ways;
+        ChainCache known = chains;
         if (known != null) {
-            ways = known.renewed(concerned);
+            chains = known.renewed(concerned);
         }
         FastPaths.clearCache(this);
     }
@@ -328,8 +328,8 @@ public final class Gate {
     }
 
     /** Sets each shortcut that a way is suitable for. */
-    void cacheWay(WayCache source, Way found) {
-        if (source != ways || bypass != null) {
+    void cacheChain(ChainCache source, PolicyChain found) {
+        if (source != chains || bypass != null) {
             // The ways were rebuilt during the lookup.
             return;
         }
@@ -337,57 +337,57 @@ public final class Gate {
             quiet = found.isQuiet();
         }
         if (found.type == null || found.type == target.site().owner()) {
-            ownWay = found;
+            ownChain = found;
         }
-        if (way == Way.UNKNOWN) {
-            way = found;
+        if (chain == PolicyChain.UNKNOWN) {
+            chain = found;
         }
     }
 
     void clearCache() {
         quiet = false;
-        ownWay = null;
-        way = Way.UNKNOWN;
+        ownChain = null;
+        chain = PolicyChain.UNKNOWN;
     }
 
     // ---- calls that leave the fast path
 
-    /** Returns whether a call needs no {@link #detour}. */
+    /** Returns whether a call needs no {@link #takeSlowPath}. */
     public boolean isQuiet() {
         return quiet;
     }
 
     /**
      * Begins a call in a class that was woven after loading. Such a method has no slots and does not catch a {@link
-     * Detour}, so this method starts the run itself.
+     * SlowPathSignal}, so this method starts the run itself.
      *
      * @return the run, which is over or needs its first attempt; null if the call stays on the fast path
      * @throws Throwable the final failure of the call
      */
-    public @Nullable Run detour(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
+    public @Nullable Run takeSlowPath(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
         if (tryQuietPath()) {
             return null;
         }
-        Way found = lookUpWay(self);
+        PolicyChain found = lookUpChain(self);
         if (found.isQuiet()) {
             return null;
         }
-        Run run = beginRun(found, /* tickets= */ null, Detour.TAKEN, self, arguments, /* body= */ null);
-        return run == null ? null : CallDriver.failed(run, Detour.TAKEN);
+        Run run = beginRun(found, /* tickets= */ null, SlowPathSignal.TAKEN, self, arguments, /* body= */ null);
+        return run == null ? null : CallDriver.failed(run, SlowPathSignal.TAKEN);
     }
 
     /**
      * Handles an attempt of a blocking method that threw, or that a policy rejected.
      *
      * @param run null if this was the first attempt
-     * @param callWay the way of the call; null if it was not looked up
+     * @param callChain the way of the call; null if it was not looked up
      * @param tickets by slot; null if the call has reached no admission
      * @return the run, which is over or needs another attempt
      * @throws Throwable the final failure of the call
      */
     public Run failed(
             @Nullable Run run,
-            @Nullable Way callWay,
+            @Nullable PolicyChain callChain,
             long @Nullable [] tickets,
             Throwable failure,
             @Nullable Object self,
@@ -397,14 +397,14 @@ public final class Gate {
             run.fail(failure);
             return CallDriver.ended(run);
         }
-        if (callWay != null && callWay.endsIfRejected(tickets, failure)) {
+        if (callChain != null && callChain.endsIfRejected(tickets, failure)) {
             throw failure;
         }
-        Bypass bypassing = failure instanceof Detour ? bypassOf(self) : null;
+        Bypass bypassing = failure instanceof SlowPathSignal ? bypassOf(self) : null;
         if (bypassing != null) {
             return bypassing.runBody(self, arguments);
         }
-        Run begun = beginRun(callWay, tickets, failure, self, arguments, /* body= */ null);
+        Run begun = beginRun(callChain, tickets, failure, self, arguments, /* body= */ null);
         if (begun == null) {
             throw failure;
         }
@@ -414,7 +414,7 @@ public final class Gate {
     /** Handles an attempt of a blocking method that returned; see {@link #failed}. */
     public Run returned(
             @Nullable Run run,
-            @Nullable Way callWay,
+            @Nullable PolicyChain callChain,
             long @Nullable [] tickets,
             @Nullable Object result,
             @Nullable Object self,
@@ -425,7 +425,7 @@ public final class Gate {
             return CallDriver.ended(run);
         }
         Run begun = new Run(
-                callWay == null ? lookUpWay(self) : callWay,
+                callChain == null ? lookUpChain(self) : callChain,
                 self,
                 arguments,
                 tickets,
@@ -436,12 +436,12 @@ public final class Gate {
 
     /** Handles the stage that the first attempt of an asynchronous method returned, and returns the caller's stage. */
     public @Nullable Object staged(
-            @Nullable Way callWay,
+            @Nullable PolicyChain callChain,
             long @Nullable [] tickets,
             @Nullable Object stage,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        Way found = callWay == null ? way(self) : callWay;
+        PolicyChain found = callChain == null ? chain(self) : callChain;
         // A null stage counts as a success, and without tickets no admission is waiting for the outcome.
         boolean isFinished = stage == null && tickets == null;
         if (isFinished || found.plan().isEmpty()) {
@@ -452,16 +452,16 @@ public final class Gate {
 
     /** Handles a first attempt of an asynchronous method that threw or was rejected; see {@link #staged}. */
     public @Nullable Object stageFailed(
-            @Nullable Way callWay,
+            @Nullable PolicyChain callChain,
             long @Nullable [] tickets,
             Throwable failure,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        Bypass bypassing = failure instanceof Detour ? bypassOf(self) : null;
+        Bypass bypassing = failure instanceof SlowPathSignal ? bypassOf(self) : null;
         if (bypassing != null) {
             return bypassing.runBody(self, arguments).value();
         }
-        Run run = beginRun(callWay, tickets, failure, self, arguments, /* body= */ null);
+        Run run = beginRun(callChain, tickets, failure, self, arguments, /* body= */ null);
         if (run == null) {
             throw undeclared(failure);
         }
@@ -474,49 +474,49 @@ public final class Gate {
      */
     @Nullable
     Run beginRun(
-            @Nullable Way callWay,
+            @Nullable PolicyChain callChain,
             long @Nullable [] tickets,
             Throwable failure,
             @Nullable Object self,
             @Nullable Object[] arguments,
             @Nullable Attempt body) {
-        if (!mayBeQuiet() && callWay == null && failure instanceof SetupException) {
+        if (!mayBeQuiet() && callChain == null && failure instanceof SetupException) {
             return null; // The wrapper has no way because the set-up has failed, so no attempt was made.
         }
         try {
             if (failure instanceof StackOverflowError overflow) {
                 stackReserve.requireDuring(overflow);
             }
-            Way found = callWay == null ? lookUpWay(self) : callWay;
+            PolicyChain found = callChain == null ? lookUpChain(self) : callChain;
             // A deferred result, such as a publisher, is guarded by DeferredCall.
             if (found.deferred() != null) {
                 return DeferredCall.answered(found, self, arguments, body);
             }
             // The weight of the call's durations in the histograms; 0 if the call is not timed. The fast path samples
-            // calls by throwing a Detour with a weight. A way that always detours has no sampling, so all calls count.
+            // calls by throwing a SlowPathSignal with a weight. A way that always detours has no sampling, so all calls count.
             int timedFor = 0;
-            if (found.detours()) {
+            if (found.needsSlowPath()) {
                 timedFor = UNSAMPLED;
-            } else if (failure instanceof Detour detour) {
-                timedFor = detour.timedFor;
+            } else if (failure instanceof SlowPathSignal signal) {
+                timedFor = signal.timedFor;
             }
-            boolean unguarded = found.plan().isEmpty() && !(failure instanceof Detour);
+            boolean unguarded = found.plan().isEmpty() && !(failure instanceof SlowPathSignal);
             return unguarded ? null : new Run(found, self, arguments, tickets, body, timedFor);
         } catch (IllegalStateException notSetUp) {
             // The set-up has thrown a SetupException. If it was put off until the first attempt had failed, that
             // failure is attached.
-            if (!(failure instanceof Detour || failure instanceof SetupException)) {
+            if (!(failure instanceof SlowPathSignal || failure instanceof SetupException)) {
                 notSetUp.addSuppressed(failure);
             }
             throw notSetUp;
         } catch (VirtualMachineError outOfSpace) {
             // No run can be created, so release the admissions here, and let the caller rethrow the failure.
-            if (callWay != null && tickets != null) {
-                callWay.leave(tickets, self, arguments);
+            if (callChain != null && tickets != null) {
+                callChain.leave(tickets, self, arguments);
             }
-            // A Detour must not reach the application, so the error replaces it. Testing for StackOverflowError first
-            // avoids loading the Detour class while the stack is exhausted.
-            if (!(failure instanceof StackOverflowError) && failure instanceof Detour) {
+            // A SlowPathSignal must not reach the application, so the error replaces it. Testing for StackOverflowError first
+            // avoids loading the SlowPathSignal class while the stack is exhausted.
+            if (!(failure instanceof StackOverflowError) && failure instanceof SlowPathSignal) {
                 throw outOfSpace;
             }
             return null;
@@ -544,20 +544,20 @@ public final class Gate {
      * Checks a result whose declared type does not show whether its work is finished. Unfinished work is reported once,
      * because the policies do not guard it.
      */
-    public void look(@Nullable Object self, @Nullable Object result) {
-        LaterWork known = laterWork;
+    public void checkResult(@Nullable Object self, @Nullable Object result) {
+        UnfinishedResults known = unfinishedResults;
         if (result != null && (known == null || known.isNew(result))) {
-            checkResult(self, result, known != null ? known : new LaterWork());
+            checkResult(self, result, known != null ? known : new UnfinishedResults());
         }
     }
 
-    private void checkResult(@Nullable Object self, Object result, LaterWork check) {
-        laterWork = check;
+    private void checkResult(@Nullable Object self, Object result, UnfinishedResults check) {
+        unfinishedResults = check;
         String fix = check.fix(result, /* ofGuard= */ target instanceof GuardedLambda);
         if (fix.isEmpty()) {
             return; // The result has no unfinished work to report.
         }
-        Way found = lookUpWay(self);
+        PolicyChain found = lookUpChain(self);
         if (!found.plan().isEmpty()) {
             found.environment()
                     .publish(new Event.PolicyWithoutEffect(

@@ -46,8 +46,8 @@ public final class Guard {
 
     private Guard(Site site, GuardedLambda blocking, GuardedLambda asynchronous) {
         this.site = site;
-        calls = Gate.create(blocking, Way.SLOTS);
-        stages = Gate.create(asynchronous, Way.SLOTS);
+        calls = Gate.create(blocking, PolicyChain.SLOTS);
+        stages = Gate.create(asynchronous, PolicyChain.SLOTS);
     }
 
     /**
@@ -211,9 +211,9 @@ public final class Guard {
     public <T extends @Nullable Object, X extends Exception> T call(@Nullable Object key, Body<T, X> body) throws X {
         try {
             Object result =
-                    SharedPath.call(calls, calls.ownWay(null), /* staged= */ false, /* self= */ null, key, body);
+                    SharedPath.call(calls, calls.ownChain(null), /* staged= */ false, /* self= */ null, key, body);
             // Reports a result with unfinished work, such as a future, which the policies have not guarded.
-            calls.look(null, result);
+            calls.checkResult(null, result);
             return (T) result;
         } catch (Throwable outcome) {
             throw Gate.undeclared(outcome);
@@ -257,7 +257,7 @@ public final class Guard {
     @Nullable
     Object callStage(@Nullable Object key, Attempt body) {
         try {
-            return SharedPath.call(stages, stages.ownWay(null), /* staged= */ true, /* self= */ null, key, body);
+            return SharedPath.call(stages, stages.ownChain(null), /* staged= */ true, /* self= */ null, key, body);
         } catch (Throwable unguarded) {
             // Like a woven method without a plan, the guard passes the exception on.
             throw Gate.undeclared(unguarded);

@@ -40,7 +40,7 @@ final class GuardedClient implements InvocationHandler {
         for (Method each : type.getMethods()) {
             if (!Modifier.isStatic(each.getModifiers())) {
                 Method implementation = implementation(client, each);
-                anyPolicy |= Declared.of(each, type).hasPolicies();
+                anyPolicy |= AnnotationLookup.of(each, type).hasPolicies();
                 targets.put(each, target(type, each, implementation));
             }
         }
@@ -76,9 +76,9 @@ final class GuardedClient implements InvocationHandler {
                 && (generated || (implementation != null && implementation.isDefault()))
                 && isOpen(owner);
         Method running = runsDefault ? method : implementation;
-        boolean woven = running != null && Declared.of(running).isWoven();
+        boolean woven = running != null && AnnotationLookup.of(running).isWoven();
         MethodGuard guard = null;
-        if (!woven && Declared.of(method, type).hasPolicies()) {
+        if (!woven && AnnotationLookup.of(method, type).hasPolicies()) {
             guard = MethodGuard.of(
                     lookup(type),
                     method.getName(),

@@ -54,7 +54,7 @@ public final class GuardedField {
     /** The result of {@link #settings}; null before that call, and if the pool is disabled. */
     private volatile @Nullable Redundant effective;
 
-    private final LaterWork laterWork = new LaterWork();
+    private final UnfinishedResults unfinishedResults = new UnfinishedResults();
 
     /**
      * Reads the configuration of a field.
@@ -99,7 +99,7 @@ public final class GuardedField {
                         .withoutEffect(site, fieldKeys, new UnreachedDurations.Found("Configured", "value", problem)));
         // The annotation is on the field itself, so the keys of the field's class do not apply.
         Redundant configured =
-                fieldKeys.apply(written, /* onMethod= */ true, () -> Declared.explicit(field, Redundant.class));
+                fieldKeys.apply(written, /* onMethod= */ true, () -> AnnotationLookup.explicit(field, Redundant.class));
         effective = configured;
         return configured != null ? configured : SyntheticAnnotation.of(written, DISABLED);
     }
@@ -108,7 +108,7 @@ public final class GuardedField {
     public PolicyView view() {
         Redundant inForce = effective;
         return inForce != null
-                ? fieldKeys.view(inForce, Declared.explicit(field, Redundant.class))
+                ? fieldKeys.view(inForce, AnnotationLookup.explicit(field, Redundant.class))
                 : fieldKeys.disabled().stream()
                         .filter(each -> each.name().equals("Redundant"))
                         .findAny()
@@ -147,16 +147,16 @@ public final class GuardedField {
      * class, in that order, and applies the configuration.
      */
     <A extends Annotation> @Nullable A qualifier(Class<A> type, Method method) {
-        Declared declared = Declared.of(method, field.getType());
-        A inInterface = declared.annotation(type);
-        boolean isOnMethod = inInterface != null && declared.isOfMethod(type);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method, field.getType());
+        A inInterface = annotationLookup.annotation(type);
+        boolean isOnMethod = inInterface != null && annotationLookup.isOfMethod(type);
         A found = isOnMethod ? inInterface : qualifierOfField(type, inInterface);
         // Then apply the keys that name the interface or its method.
         Overrides methodKeys = keysOf(Target.of(method, field.getType()), method);
         if (!methodKeys.isNamedFor(type)) {
             return found;
         }
-        return found == null ? methodKeys.unwritten(type) : methodKeys.apply(found, declared.isOfMethod(type));
+        return found == null ? methodKeys.unwritten(type) : methodKeys.apply(found, annotationLookup.isOfMethod(type));
     }
 
     /**
@@ -179,7 +179,7 @@ public final class GuardedField {
      */
     public @Nullable Probe probe(Probe written, Method method) {
         // The probe is not on the field, so the keys of the field's class apply too.
-        Probe ofField = fieldKeys.apply(written, /* onMethod= */ false, () -> Declared.explicit(method, Probe.class));
+        Probe ofField = fieldKeys.apply(written, /* onMethod= */ false, () -> AnnotationLookup.explicit(method, Probe.class));
         // The probe's method belongs either to the interface or to the field's class.
         Class<?> owner = method.getDeclaringClass().isAssignableFrom(field.getType()) ? field.getType() : site.owner();
         Overrides methodKeys = keysOf(Target.of(method, owner), method);
@@ -201,9 +201,9 @@ public final class GuardedField {
      * Reports, once, a result that is declared as {@code Object} and whose work runs after the method has returned,
      * where the policies cannot guard it.
      */
-    public void look(@Nullable Object result) {
-        if (result != null && laterWork.isNew(result)) {
-            String fix = laterWork.fix(result, /* ofGuard= */ false);
+    public void checkResult(@Nullable Object result) {
+        if (result != null && unfinishedResults.isNew(result)) {
+            String fix = unfinishedResults.fix(result, /* ofGuard= */ false);
             if (!fix.isEmpty()) {
                 environment.publish(new Event.PolicyWithoutEffect(
                         site,

@@ -10,7 +10,7 @@ import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
-import dev.reknit.runtime.internal.KeptChanges;
+import dev.reknit.runtime.internal.LateAttemptChanges;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.SourceProbe;
@@ -63,7 +63,7 @@ public final class GuardedMethod implements Guarded {
     private final Method method;
     private final Site site;
     private final int keyParameter;
-    private final Declared declared;
+    private final AnnotationLookup annotationLookup;
     /** Whether a parameter has a position to restore, as a stream or a buffer has. */
     private final boolean hasRewindableParameter;
 
@@ -83,7 +83,7 @@ public final class GuardedMethod implements Guarded {
     private GuardedMethod(
             MethodHandles.Lookup lookup,
             Method method,
-            Declared declared,
+            AnnotationLookup annotationLookup,
             @Nullable DeferredResult<?> deferred,
             boolean blocking,
             boolean inWrapper) {
@@ -93,10 +93,10 @@ public final class GuardedMethod implements Guarded {
         this.method = method;
         this.site = new Site(lookup.lookupClass(), describe(method));
         this.keyParameter = findKey(method);
-        this.declared = declared;
+        this.annotationLookup = annotationLookup;
         this.deferred = deferred;
         this.returnsLater = deferred != null || isStandardFuture(method.getReturnType());
-        if (deferred == null && DeferredResults.isSuspend(method) && declared.isWoven()) {
+        if (deferred == null && DeferredResults.isSuspend(method) && annotationLookup.isWoven()) {
             throw new IncompleteRuntimeException(
                     site + " is a suspend function. Put dev.reknit:reknit-kotlin on the class path", null);
         }
@@ -125,15 +125,15 @@ public final class GuardedMethod implements Guarded {
             found = findRelocated(owner.getDeclaredMethods(), name, descriptor);
         }
         // A container registers the methods of its unwoven beans itself.
-        if (SourceProbe.IN_NATIVE_IMAGE && (found == null || Declared.of(found).isWoven())) {
+        if (SourceProbe.IN_NATIVE_IMAGE && (found == null || AnnotationLookup.of(found).isWoven())) {
             NativeImage.require(owner);
         }
         if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
         DeferredResult<?> deferred = DeferredResults.required(found, owner);
-        Declared declared = Declared.of(found, owner, passed);
-        return new GuardedMethod(lookup, found, declared, deferred, /* blocking= */ false, /* inWrapper= */ false);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(found, owner, passed);
+        return new GuardedMethod(lookup, found, annotationLookup, deferred, /* blocking= */ false, /* inWrapper= */ false);
     }
 
     /** Returns the name of the method that returns the values of a guarded method's annotations. */
@@ -228,8 +228,8 @@ public final class GuardedMethod implements Guarded {
         return lookup;
     }
 
-    Declared declared() {
-        return declared;
+    AnnotationLookup annotationLookup() {
+        return annotationLookup;
     }
 
     /** Returns the index of the parameter that is marked as the {@link Key}; -1 if there is none. */
@@ -260,7 +260,7 @@ public final class GuardedMethod implements Guarded {
      */
     GuardedMethod blocking() {
         return deferred == null && returnsLater()
-                ? new GuardedMethod(lookup, method, declared, /* deferred= */ null, /* blocking= */ true, inWrapper)
+                ? new GuardedMethod(lookup, method, annotationLookup, /* deferred= */ null, /* blocking= */ true, inWrapper)
                 : this;
     }
 
@@ -287,7 +287,7 @@ public final class GuardedMethod implements Guarded {
     public Guarded atOnce() {
         return deferred == null
                 ? this
-                : new GuardedMethod(lookup, method, declared, /* deferred= */ null, blocking, inWrapper);
+                : new GuardedMethod(lookup, method, annotationLookup, /* deferred= */ null, blocking, inWrapper);
     }
 
     @Override
@@ -335,33 +335,33 @@ public final class GuardedMethod implements Guarded {
     /** Returns a variant for a wrapper that {@linkplain Gate#position keeps the positions} of buffers. */
     GuardedMethod inWrapper() {
         return hasRewindableParameter
-                ? new GuardedMethod(lookup, method, declared, deferred, blocking, /* inWrapper= */ true)
+                ? new GuardedMethod(lookup, method, annotationLookup, deferred, blocking, /* inWrapper= */ true)
                 : this;
     }
 
     @Override
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
-        return declared.annotation(type);
+        return annotationLookup.annotation(type);
     }
 
     @Override
     public boolean mentions(String simpleName) {
-        return declared.mentions(simpleName);
+        return annotationLookup.mentions(simpleName);
     }
 
     @Override
     public boolean isOfMethod(Class<? extends Annotation> type) {
-        return declared.isOfMethod(type);
+        return annotationLookup.isOfMethod(type);
     }
 
     @Override
     public List<String> woven() {
-        return declared.woven();
+        return annotationLookup.woven();
     }
 
     @Override
     public boolean isWoven() {
-        return declared.isWoven();
+        return annotationLookup.isWoven();
     }
 
     /** Returns the receiver class, skipping subclasses that containers generate; for a static method, the owner. */
@@ -446,7 +446,7 @@ public final class GuardedMethod implements Guarded {
      */
     public boolean hasCommittedLate(@Nullable Class<?> type, @Nullable Object[] arguments, Environment environment) {
         Timeout timeout = annotation(Timeout.class);
-        if (timeout == null || asynchronous() || !KeptChanges.areCommittedBy(method, arguments)) {
+        if (timeout == null || asynchronous() || !LateAttemptChanges.areCommittedBy(method, arguments)) {
             return false;
         }
         if (annotation(Atomic.class) != null || annotation(Journaled.class) != null) {

@@ -19,7 +19,7 @@ final class HttpOutcomes implements Classifier {
 
     /** Loads {@code HttpFailures} on first use. */
     private static final class Lazy {
-        static final Classifier FAILURES = Parts.own(Classifier.class, "classify.HttpFailures");
+        static final Classifier FAILURES = Services.own(Classifier.class, "classify.HttpFailures");
     }
 
     /**
@@ -32,7 +32,7 @@ final class HttpOutcomes implements Classifier {
             showsRequest |= showsMethod(each);
         }
         boolean hasOnlyOurs =
-                method instanceof GuardedMethod woven && !woven.declared().mayHaveForeign();
+                method instanceof GuardedMethod woven && !woven.annotationLookup().mayHaveForeign();
         for (Annotation each : hasOnlyOurs ? new Annotation[0] : method.method().getAnnotations()) {
             if (!showsRequest && !each.annotationType().getName().startsWith("dev.reknit.")) {
                 showsRequest = RequestMethods.ofAnnotations(method.method()) != Idempotency.NO_REQUEST;

@@ -59,13 +59,13 @@ public final class InterceptedMethod implements Guarded {
         this.policies = List.copyOf(policies);
         this.exceptions = exceptions;
         PlanBuilder.link(this, null, Environment.current(), Overrides.none(method, bean));
-        this.gate = Gate.create(new GuardTarget.Found(this), Way.SLOTS);
+        this.gate = Gate.create(new GuardTarget.Found(this), PolicyChain.SLOTS);
     }
 
     /** Runs a call through the policies, and returns its result or stage. */
     public @Nullable Object call(Call call) {
         try {
-            return SharedPath.call(gate, gate.ownWay(null), asynchronous, /* self= */ null, /* key= */ null, call);
+            return SharedPath.call(gate, gate.ownChain(null), asynchronous, /* self= */ null, /* key= */ null, call);
         } catch (Throwable outcome) {
             throw Gate.undeclared(outcome);
         }

@@ -52,7 +52,7 @@ public interface Layer {
 
     /**
      * Decides how to run the attempts that have passed {@link #before}, including first attempts that took the
-     * {@link Detour}.
+     * {@link SlowPathSignal}.
      *
      * @param attempt runs the attempt
      * @return the invoker to run instead, or the argument

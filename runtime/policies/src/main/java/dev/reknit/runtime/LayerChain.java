@@ -104,12 +104,12 @@ final class LayerChain {
      *
      * @param tickets the results of the admissions, by slot; null if the call has reached none
      */
-    LayerChain(Run run, Way way, long @Nullable [] tickets, @Nullable Attempt body) {
+    LayerChain(Run run, PolicyChain chain, long @Nullable [] tickets, @Nullable Attempt body) {
         this.run = run;
-        this.plan = way.plan();
-        this.layers = plan.around(run, way, tickets);
-        this.firstNotEntered = outermostWith(Admission.NOT_ENTERED, way, tickets);
-        this.firstLeft = outermostWith(Admission.LEFT, way, tickets);
+        this.plan = chain.plan();
+        this.layers = plan.around(run, chain, tickets);
+        this.firstNotEntered = outermostWith(Admission.NOT_ENTERED, chain, tickets);
+        this.firstLeft = outermostWith(Admission.LEFT, chain, tickets);
         this.current = layers.length - 1;
         this.innermostEntered = innermostOfFirstAttempt();
         PendingCall pending = run.pending();
@@ -136,9 +136,9 @@ final class LayerChain {
     }
 
     /** Returns the outermost layer whose admission has the given ticket; the number of layers if none has. */
-    private int outermostWith(long ticket, Way way, long @Nullable [] tickets) {
+    private int outermostWith(long ticket, PolicyChain chain, long @Nullable [] tickets) {
         int layer = 0;
-        while (layer < layers.length && way.ticket(layer, tickets) != ticket) {
+        while (layer < layers.length && chain.ticket(layer, tickets) != ticket) {
             layer++;
         }
         return layer;
@@ -153,7 +153,7 @@ final class LayerChain {
 
     /** Handles a first attempt that threw, was rejected, or took the detour. */
     Step firstFailed(Throwable outcome) {
-        if (outcome instanceof Detour) {
+        if (outcome instanceof SlowPathSignal) {
             run.attempts().prepare();
             return admit(firstNotEntered);
         }

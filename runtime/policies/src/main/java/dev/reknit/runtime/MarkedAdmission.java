@@ -11,7 +11,7 @@ record MarkedAdmission(Admission admission, FirstAttempts attempts) implements A
     @Override
     public long enter(@Nullable Object self, @Nullable Object key) throws Throwable {
         if (!attempts.enter()) {
-            throw Detour.TAKEN;
+            throw SlowPathSignal.TAKEN;
         }
         long ticket = admission.enter(self, key);
         return ticket == QUIET ? CountedAdmission.COUNTED : ticket;

@@ -123,7 +123,7 @@ final class MetaAnnotations {
     private static void collectNames(AnnotatedElement element, Set<String> names, Set<Class<?>> seen) {
         for (Annotation each : element.getDeclaredAnnotations()) {
             Class<?> type = each.annotationType();
-            if (Declared.isOurs(type)) {
+            if (AnnotationLookup.isOurs(type)) {
                 names.add(type.getSimpleName());
             } else if (mayCarry(type) && seen.add(type)) {
                 collectNames(type, names, seen);
@@ -136,7 +136,7 @@ final class MetaAnnotations {
      * their meta-annotations generates a proxy class for each.
      */
     private static boolean mayCarry(Class<?> annotation) {
-        return annotation != Guards.class && !annotation.getName().startsWith("java.") && !Declared.isOurs(annotation);
+        return annotation != Guards.class && !annotation.getName().startsWith("java.") && !AnnotationLookup.isOurs(annotation);
     }
 
     /** Returns a carried annotation with the values that its carrier sets. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class MethodGuard {
     private final Class<?> owner;
 
-    /** Finds and caches the {@link Way}, the resolved policy chain, for each receiver class. */
+    /** Finds and caches the {@link PolicyChain}, the resolved policy chain, for each receiver class. */
     private final Gate gate;
 
     private final boolean returnsStage;
@@ -67,7 +67,7 @@ public final class MethodGuard {
      */
     public static MethodGuard of(MethodHandles.Lookup lookup, String name, MethodType type) {
         Class<?> result = type.returnType();
-        if (Parts.adapterArtifact(result.getName()) != null) {
+        if (Services.adapterArtifact(result.getName()) != null) {
             // Throws now, and not at the first call, if the adapter is missing.
             var unused = GuardedMethod.find(lookup, name, type.toMethodDescriptorString());
         }
@@ -91,7 +91,7 @@ public final class MethodGuard {
         GuardedMethod method = blocking ? woven.blocking() : woven;
         MethodGuard guard = new MethodGuard(
                 method.site().owner(),
-                Gate.create(new GuardTarget.Found(method), Way.SLOTS),
+                Gate.create(new GuardTarget.Found(method), PolicyChain.SLOTS),
                 method.asynchronous() && method.deferred() == null,
                 method.method().getReturnType() == Object.class);
         // The guard has a gate of its own. Find the one in the woven class, whose policies the attempts must skip.
@@ -110,7 +110,7 @@ public final class MethodGuard {
     public static MethodGuard forPlanning(GuardedMethod method) {
         return new MethodGuard(
                 method.site().owner(),
-                Gate.create(new GuardTarget.Found(method), Way.SLOTS),
+                Gate.create(new GuardTarget.Found(method), PolicyChain.SLOTS),
                 /* returnsStage= */ false,
                 /* returnsObject= */ false);
     }
@@ -122,12 +122,12 @@ public final class MethodGuard {
      * @param type the class of the objects; null for a static method
      */
     public void plan(@Nullable Class<?> type, Environment environment) {
-        Way unused = gate.ways(environment).of(type);
+        PolicyChain unused = gate.chains(environment).of(type);
     }
 
     /** Returns a policy as it is currently configured for calls on an object; null if it is absent or disabled. */
     public <A extends Annotation> @Nullable A configured(Class<A> policy, Object self) {
-        return policy.cast(gate.way(self).plan().annotation(policy.getSimpleName()));
+        return policy.cast(gate.chain(self).plan().annotation(policy.getSimpleName()));
     }
 
     /**
@@ -148,16 +148,16 @@ public final class MethodGuard {
         Object self = call.self();
         Object result = runPolicies(call, self);
         if (returnsObject) {
-            gate.look(self, result); // Reports a result, such as a future, whose work the policies cannot guard.
+            gate.checkResult(self, result); // Reports a result, such as a future, whose work the policies cannot guard.
         }
         return result;
     }
 
     private @Nullable Object runPolicies(Call call, @Nullable Object self) throws Throwable {
         // ownWay() is the faster lookup for a receiver of the declaring class itself.
-        Way way = self != null && self.getClass() == owner ? gate.ownWay(self) : gate.way(self);
-        if (!way.isQuiet()) {
-            return SharedPath.call(gate, way, returnsStage, self, key(way, call), call);
+        PolicyChain chain = self != null && self.getClass() == owner ? gate.ownChain(self) : gate.chain(self);
+        if (!chain.isQuiet()) {
+            return SharedPath.call(gate, chain, returnsStage, self, key(chain, call), call);
         }
         // No policy needs to see a success, so the body runs without admissions, and there are no tickets.
         Object result;
@@ -165,15 +165,15 @@ public final class MethodGuard {
             result = call.make();
         } catch (Throwable failure) {
             return SharedPath.failed(
-                    gate, way, returnsStage, /* tickets= */ null, failure, self, /* key= */ null, call);
+                    gate, chain, returnsStage, /* tickets= */ null, failure, self, /* key= */ null, call);
         }
         return returnsStage && !Gate.succeededAlready(result)
-                ? SharedPath.returned(way, /* staged= */ true, /* tickets= */ null, result, self, /* key= */ null, call)
+                ? SharedPath.returned(chain, /* staged= */ true, /* tickets= */ null, result, self, /* key= */ null, call)
                 : result;
     }
 
-    private static @Nullable Object key(Way way, Call call) {
-        int parameter = way.method().keyParameter();
+    private static @Nullable Object key(PolicyChain chain, Call call) {
+        int parameter = chain.method().keyParameter();
         return parameter < 0 ? null : call.arguments()[parameter];
     }
 }

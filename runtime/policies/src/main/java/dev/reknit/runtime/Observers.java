@@ -75,7 +75,7 @@ final class Observers implements Runnable {
             }
             boolean isFirstSearch = STARTED_OBSERVERS.isEmpty();
             if (isFirstSearch) {
-                List<Observer> builtIn = Parts.of(Observer.class, "jmx.JmxObserver");
+                List<Observer> builtIn = Services.of(Observer.class, "jmx.JmxObserver");
                 builtIn.forEach(each -> STARTED_OBSERVERS.add(each.getClass()));
                 begin(builtIn, Environment.system());
             }

@@ -13,7 +13,7 @@ public final class OpenPackages {
     private static final String ALL = "dev.reknit.runtime";
 
     private static final Module OWN = OpenPackages.class.getModule();
-    private static final List<PackageOpener> OPENERS = OWN.isNamed() ? Parts.of(PackageOpener.class) : List.of();
+    private static final List<PackageOpener> OPENERS = OWN.isNamed() ? Services.of(PackageOpener.class) : List.of();
 
     private OpenPackages() {}
 

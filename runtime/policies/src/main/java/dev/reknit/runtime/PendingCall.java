@@ -59,7 +59,7 @@ final class PendingCall extends GuardedStage
     /** The deadline of the timeout, if there is one. */
     private final long timeoutNanos;
 
-    // The neighbours in the Expiries, which guards both fields.
+    // The neighbours in the PendingCallTimer, which guards both fields.
     @Nullable
     PendingCall earlier;
 
@@ -85,7 +85,7 @@ final class PendingCall extends GuardedStage
             @Nullable LazyCall<Object> subscription) {
         super(
                 CapturedContext.of(
-                        path.way.environment(), path.way.method().site().owner()),
+                        path.chain.environment(), path.chain.method().site().owner()),
                 state);
         this.state = state;
         this.path = path;
@@ -97,11 +97,11 @@ final class PendingCall extends GuardedStage
         this.arguments = arguments;
         this.body = body;
         this.subscription = subscription;
-        timeoutNanos = path.expiries == null ? 0 : path.timeoutNanos(tickets);
-        wasUnobserved = (path.holdsPermit || path.way.hasCloseableValues()) && Stages.isUnobserved(attempt);
+        timeoutNanos = path.pendingCallTimer == null ? 0 : path.timeoutNanos(tickets);
+        wasUnobserved = (path.holdsPermit || path.chain.hasCloseableValues()) && Stages.isUnobserved(attempt);
         belongsToCallersTransaction = ContainerTransactions.OPEN.isEmpty() || !path.callsAgain
                 ? null
-                : LayerChain.joinedTransactions(self, path.way.method(), body);
+                : LayerChain.joinedTransactions(self, path.chain.method(), body);
     }
 
     /** Returns whether a subscription may become a pending call. A stream or an event loop needs the driver. */
@@ -117,7 +117,7 @@ final class PendingCall extends GuardedStage
      * @return the caller's stage; null if the call needs its run now, in which case nothing has changed
      */
     static @Nullable PendingCall begin(
-            Way way,
+            PolicyChain chain,
             long @Nullable [] held,
             @Nullable Object result,
             @Nullable Object self,
@@ -131,7 +131,7 @@ final class PendingCall extends GuardedStage
                         : subscription.adapter.type().isInstance(result))) {
             return null;
         }
-        PendingPath path = way.pendingPath();
+        PendingPath path = chain.pendingPath();
         long[] tickets = held == null ? NO_TICKETS : held;
         // Work that has not started must not start after the timeout.
         if (!path.accepts(tickets) || (isLazy && path.isLate(tickets))) {
@@ -140,8 +140,8 @@ final class PendingCall extends GuardedStage
         CompletableFuture<?> attempt =
                 (CompletableFuture<?>) (subscription == null ? result : subscription.apply(result));
         AdmittedAttempt[] admitted = path.lift(tickets, /* shares= */ attempt instanceof LazyStage);
-        CallMarks marks = way.firstAttempts() != null || AttemptMark.isUsed()
-                ? CallMarks.resume(way.name(), way.plan().encloses())
+        CallMarks marks = chain.firstAttempts() != null || AttemptMark.isUsed()
+                ? CallMarks.resume(chain.name(), chain.plan().encloses())
                 : null;
         AtomicInteger state = isLazy ? new AtomicInteger() : new AtomicInteger(STARTED);
         PendingCall call =
@@ -164,8 +164,8 @@ final class PendingCall extends GuardedStage
         }
         if (path.holdsPermit && context().deadline() != Deadline.NONE) {
             wake(); // The bulkhead's layer releases a permit that outlives an enclosing deadline.
-        } else if (path.expiries != null) {
-            path.expiries.add(this);
+        } else if (path.pendingCallTimer != null) {
+            path.pendingCallTimer.add(this);
         }
         if (subscription != null) {
             subscription.hold(this);
@@ -207,8 +207,8 @@ final class PendingCall extends GuardedStage
                 return false;
             }
         } while (!state.compareAndSet(known, known | CLAIMED));
-        if (path.expiries != null) {
-            path.expiries.remove(this);
+        if (path.pendingCallTimer != null) {
+            path.pendingCallTimer.remove(this);
         }
         return true;
     }
@@ -250,7 +250,7 @@ final class PendingCall extends GuardedStage
         if (marks != null) {
             marks.endFirstAttempt();
         }
-        path.way.countSuccess();
+        path.chain.countSuccess();
         if (!succeed(value)) {
             // The caller has just ended this stage itself, so the value may have to be closed.
             Run run = newRun();
@@ -294,12 +294,12 @@ final class PendingCall extends GuardedStage
     }
 
     private Run newRun() {
-        return new Run(path.way, self, arguments, tickets, body, /* timedFor= */ 0, this);
+        return new Run(path.chain, self, arguments, tickets, body, /* timedFor= */ 0, this);
     }
 
     /** Returns the marks for the run. Call it in the caller's context. */
     CallMarks marks() {
-        return marks != null ? marks : CallMarks.resume(path.way.name(), /* mayRepeat= */ false);
+        return marks != null ? marks : CallMarks.resume(path.chain.name(), /* mayRepeat= */ false);
     }
 
     long timeoutNanos() {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingPath {
     private static final int NO_SLOT = -1;
 
-    final Way way;
+    final PolicyChain chain;
 
     /** Whether the way's calls can be pending without a run. */
     final boolean isOpen;
@@ -35,7 +35,7 @@ final class PendingPath {
     final boolean callsAgain;
 
     /** The calls that wait for their timeout; null if the way has none. */
-    final @Nullable Expiries expiries;
+    final @Nullable PendingCallTimer pendingCallTimer;
 
     /** The policies' own admissions, without the wrappers of the way's variant. */
     private final Admission[] admissions;
@@ -48,13 +48,13 @@ final class PendingPath {
     /** The number of tickets that have a frame. */
     private final int frames;
 
-    PendingPath(Way way) {
-        this.way = way;
-        Guarded method = way.method();
+    PendingPath(PolicyChain chain) {
+        this.chain = chain;
+        Guarded method = chain.method();
         List<TicketTransfer> bySlot =
-                way.detours() || method.isIntercepted() ? null : way.plan().transfers();
+                chain.needsSlowPath() || method.isIntercepted() ? null : chain.plan().transfers();
         transfers = bySlot == null ? new TicketTransfer[0] : bySlot.toArray(new TicketTransfer[0]);
-        admissions = way.plan().admissions().toArray(new Admission[0]);
+        admissions = chain.plan().admissions().toArray(new Admission[0]);
         IntSupplier permits = null;
         int timeout = NO_SLOT;
         int withFrame = 0;
@@ -72,8 +72,8 @@ final class PendingPath {
         running = permits == null ? () -> 0 : permits;
         timeoutSlot = timeout;
         frames = withFrame;
-        expiries = timeout == NO_SLOT ? null : new Expiries(way.environment());
-        callsAgain = way.plan().callsAgain();
+        pendingCallTimer = timeout == NO_SLOT ? null : new PendingCallTimer(chain.environment());
+        callsAgain = chain.plan().callsAgain();
         keyParameter = method.keyParameter();
     }
 
@@ -89,7 +89,7 @@ final class PendingPath {
     /** Enters the admissions as woven code does. */
     void enter(long[] tickets, @Nullable Object self, @Nullable Object[] arguments) throws Throwable {
         Object key = key(arguments);
-        tickets[0] = way.slot0.enter(self, key);
+        tickets[0] = chain.slot0.enter(self, key);
         for (int slot = 1; slot < admissions.length; slot++) {
             tickets[slot] = admissions[slot].enter(self, key);
         }
@@ -97,12 +97,12 @@ final class PendingPath {
 
     /** Returns whether a call that has entered all admissions can do without a run. */
     boolean accepts(long[] tickets) {
-        if (!isOpen || tickets.length < transfers.length || way.environment().tracing() != null) {
+        if (!isOpen || tickets.length < transfers.length || chain.environment().tracing() != null) {
             return false;
         }
         for (int slot = 0; slot < transfers.length; slot++) {
             TicketTransfer each = transfers[slot];
-            long ticket = Way.ownTicket(tickets[slot]);
+            long ticket = PolicyChain.ownTicket(tickets[slot]);
             boolean lacksFrame = each.frameId() != 0 && ticket == Admission.QUIET;
             if (lacksFrame || (each.accepts() != null && !each.accepts().test(ticket))) {
                 return false;
@@ -156,7 +156,7 @@ final class PendingPath {
                 earliest = slot;
             }
         }
-        return earliest == NO_SLOT ? Deadline.NONE : Deadline.at(way.environment(), tickets[earliest]);
+        return earliest == NO_SLOT ? Deadline.NONE : Deadline.at(chain.environment(), tickets[earliest]);
     }
 
     /** Puts the frames on this thread, which must be in the call's {@link CapturedContext}. */
@@ -173,7 +173,7 @@ final class PendingPath {
     void restoreLimits(long[] tickets) {
         for (int slot = 0; slot < transfers.length; slot++) {
             if (transfers[slot].limit() != Limit.NONE) {
-                long leftNanos = tickets[slot] - way.environment().clock().nanoTime();
+                long leftNanos = tickets[slot] - chain.environment().clock().nanoTime();
                 tickets[slot] = watch().enter(Math.max(0, leftNanos), /* interrupts= */ false);
             }
         }
@@ -187,7 +187,7 @@ final class PendingPath {
             if (each.onSuccess() != null) {
                 each.onSuccess().accept(self, key, running);
             }
-            long ticket = Way.ownTicket(tickets[slot]);
+            long ticket = PolicyChain.ownTicket(tickets[slot]);
             if (each.limit() == Limit.NONE
                     && ticket != Admission.QUIET
                     && !admissions[slot].leave(ticket, self, key, attempt)) {
@@ -208,6 +208,6 @@ final class PendingPath {
     }
 
     private Watch watch() {
-        return way.environment().watch();
+        return chain.environment().watch();
     }
 }

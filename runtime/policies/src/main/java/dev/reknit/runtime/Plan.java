@@ -129,10 +129,10 @@ final class Plan {
     }
 
     /** Creates the layers of one call. */
-    Layer[] around(Run run, Way way, long @Nullable [] tickets) {
+    Layer[] around(Run run, PolicyChain chain, long @Nullable [] tickets) {
         Layer[] layers = new Layer[slots.length];
         for (int i = 0; i < layers.length; i++) {
-            layers[i] = policies.get(i).around(run, way.ticket(i, tickets));
+            layers[i] = policies.get(i).around(run, chain.ticket(i, tickets));
         }
         return layers;
     }

@@ -271,7 +271,7 @@ final class PlanBuilder {
         @Override
         public Set<String> get() {
             if (method instanceof GuardedMethod guarded) {
-                return guarded.declared().explicit(written.annotationType());
+                return guarded.annotationLookup().explicit(written.annotationType());
             }
             return method instanceof GuardedLambda lambda
                     ? lambda.explicit(written)
@@ -350,7 +350,7 @@ final class PlanBuilder {
     /** Lets the workflow engine add its policies. Without an engine, a step gets none, and a workflow fails. */
     private void addWorkflow(List<Policy> policies) {
         List<WorkflowPolicies> engines =
-                Parts.of(WorkflowPolicies.class, method.site().owner().getClassLoader());
+                Services.of(WorkflowPolicies.class, method.site().owner().getClassLoader());
         if (!engines.isEmpty()) {
             engines.get(0).addTo(policies, method);
         } else if (isWorkflow(method)) {

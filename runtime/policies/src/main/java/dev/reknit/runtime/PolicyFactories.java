@@ -66,7 +66,7 @@ final class PolicyFactories {
         List<PolicyFactory<?>> found = new ArrayList<>();
         for (Map.Entry<String, String> each : BUILT_IN.entrySet()) {
             if (method.mentions(each.getKey())) {
-                found.add(Parts.own(PolicyFactory.class, each.getValue()));
+                found.add(Services.own(PolicyFactory.class, each.getValue()));
             }
         }
         if (ANY_DECLARED || method.mentions(BACKED_UP)) {
@@ -96,7 +96,7 @@ final class PolicyFactories {
     }
 
     private static Class<? extends Annotation> annotation(String simpleName) {
-        String name = Declared.OURS + "." + simpleName;
+        String name = AnnotationLookup.OURS + "." + simpleName;
         try {
             return Class.forName(name).asSubclass(Annotation.class);
         } catch (ClassNotFoundException missing) {
@@ -106,7 +106,7 @@ final class PolicyFactories {
 
     /** Returns the annotation for one of the {@link #configurableNames}; null if its module is missing. */
     static @Nullable Class<? extends Annotation> configurable(String name) {
-        if (BUILT_IN.containsKey(name) || Declared.QUALIFIERS.contains(name) || name.equals(PROBE)) {
+        if (BUILT_IN.containsKey(name) || AnnotationLookup.QUALIFIERS.contains(name) || name.equals(PROBE)) {
             return annotation(name);
         }
         for (PolicyFactory<?> each : extensions()) {
@@ -121,7 +121,7 @@ final class PolicyFactories {
     static List<String> configurableNames() {
         List<String> names = new ArrayList<>(BUILT_IN.keySet());
         names.add(BACKED_UP);
-        names.addAll(Declared.QUALIFIERS);
+        names.addAll(AnnotationLookup.QUALIFIERS);
         names.add(PROBE);
         if (ANY_DECLARED) {
             for (PolicyFactory<?> each : extensions()) {
@@ -133,18 +133,18 @@ final class PolicyFactories {
 
     /** Returns the names of the policies that apply to a method, including {@code Workflow} and {@code Step}. */
     static Set<String> namesOn(Method method) {
-        Declared declared = Declared.of(method);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         List<String> own = new ArrayList<>(BUILT_IN.keySet());
         own.addAll(List.of("Workflow", "Step"));
         Set<String> names = new HashSet<>();
         for (String each : own) {
-            if (declared.mentions(each) && declared.annotation(annotation(each)) != null) {
+            if (annotationLookup.mentions(each) && annotationLookup.annotation(annotation(each)) != null) {
                 names.add(each);
             }
         }
-        if (ANY_DECLARED || declared.mentions(BACKED_UP)) {
+        if (ANY_DECLARED || annotationLookup.mentions(BACKED_UP)) {
             for (PolicyFactory<?> each : extensions()) {
-                if (declared.annotation(each.annotation()) != null) {
+                if (annotationLookup.annotation(each.annotation()) != null) {
                     names.add(each.annotation().getSimpleName());
                 }
             }
@@ -161,7 +161,7 @@ final class PolicyFactories {
         List<PolicyFactory<?>> known = extensions;
         if (known == null) {
             known = new ArrayList<>();
-            for (PolicyFactory<?> each : Parts.of(PolicyFactory.class)) {
+            for (PolicyFactory<?> each : Services.of(PolicyFactory.class)) {
                 known.add(each);
             }
             extensions = known;

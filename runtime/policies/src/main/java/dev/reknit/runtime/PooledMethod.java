@@ -42,7 +42,7 @@ public final class PooledMethod implements Guarded {
     private final GuardedField field;
     private final Method method;
     private final @Nullable DeferredResult<?> deferred;
-    private final Way way;
+    private final PolicyChain chain;
     private final FirstAttempts firstAttempts;
 
     /** The faults that a test injects; null if there are none. */
@@ -82,7 +82,7 @@ public final class PooledMethod implements Guarded {
         this.deferred = DeferredResults.required(method, /* owner= */ null);
         Classification classification = Classification.of(
                 this, field.qualifier(Classify.class, method), field.qualifier(Idempotent.class, method));
-        this.way = Way.ofPool(this, environment, new Plan(List.of(new PoolPolicy()), classification));
+        this.chain = PolicyChain.ofPool(this, environment, new Plan(List.of(new PoolPolicy()), classification));
         this.firstAttempts = new FirstAttempts(Repeats.nameOf(this), classification.effect());
         if (classification.effect() != FirstAttempts.Effect.NONE) {
             // Calls of this method may not be idempotent, so enclosing retries must track them from now on.
@@ -152,7 +152,7 @@ public final class PooledMethod implements Guarded {
         }
         if (member.isHidden() && guarded.isSynthetic()) {
             // The class of a lambda does not name its body, which is certain to be guarded only by this declaration.
-            Idempotent declared = Declared.of(method).annotation(Idempotent.class);
+            Idempotent declared = AnnotationLookup.of(method).annotation(Idempotent.class);
             return declared != null && !declared.value() && member.isNestmateOf(guarded.getDeclaringClass());
         }
         Method implementation = implementationIn(member);
@@ -177,7 +177,7 @@ public final class PooledMethod implements Guarded {
 
     /** Returns the classification settings. */
     public Classification classification() {
-        return way.plan().classification();
+        return chain.plan().classification();
     }
 
     /** Returns the {@linkplain #deferred deferred} result, which makes a new call each time its work is requested. */
@@ -207,28 +207,28 @@ public final class PooledMethod implements Guarded {
                     Function<? super T, ? extends CompletionStage<?>> work,
                     Function<Object, @Nullable CompletableFuture<?>> rest) {
                 Call call = calls.get();
-                return new DeferredCall(way, adapter, call.self(), call.arguments(), call)
+                return new DeferredCall(chain, adapter, call.self(), call.arguments(), call)
                         .make((Function<Object, ? extends CompletionStage<?>>) work, rest);
             }
         });
     }
 
     /**
-     * Makes a call whose layer must act before the first attempt. As in woven code, a {@link Detour} takes the place of
+     * Makes a call whose layer must act before the first attempt. As in woven code, a {@link SlowPathSignal} takes the place of
      * a failure, and leads to the layer.
      */
     public @Nullable Object start(Call call) throws Throwable {
         return SharedPath.failed(
-                new Run(way, call.self(), call.arguments(), /* tickets= */ null, call, /* timedFor= */ 0),
+                new Run(chain, call.self(), call.arguments(), /* tickets= */ null, call, /* timedFor= */ 0),
                 asynchronous(),
-                Detour.TAKEN,
+                SlowPathSignal.TAKEN,
                 call);
     }
 
     /** Continues a call whose first attempt threw. */
     public @Nullable Object failed(Call call, Throwable failure) throws Throwable {
         return SharedPath.failed(
-                new Run(way, call.self(), call.arguments(), ENTERED, call, /* timedFor= */ 0),
+                new Run(chain, call.self(), call.arguments(), ENTERED, call, /* timedFor= */ 0),
                 asynchronous(),
                 failure,
                 call);
@@ -236,7 +236,7 @@ public final class PooledMethod implements Guarded {
 
     /** Continues a call whose first attempt returned a pending stage or a failed result. */
     public @Nullable Object returned(Call call, @Nullable Object result) throws Throwable {
-        return SharedPath.returned(way, asynchronous(), ENTERED, result, call.self(), /* key= */ null, call);
+        return SharedPath.returned(chain, asynchronous(), ENTERED, result, call.self(), /* key= */ null, call);
     }
 
     /** Returns the overloads of a predicate that {@code @Classify} names. */

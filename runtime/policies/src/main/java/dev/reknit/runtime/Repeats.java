@@ -90,14 +90,14 @@ final class Repeats {
      *
      * @param beganOnFastPath whether the call has begun on the fast path, where it may already have set marks
      */
-    Repeats(Run run, Way way, boolean beganOnFastPath) {
+    Repeats(Run run, PolicyChain chain, boolean beganOnFastPath) {
         this.run = run;
-        this.classification = way.plan().classification();
+        this.classification = chain.plan().classification();
         this.firstAttempts =
-                run.method().isPooled() ? ((PooledMethod) run.method()).firstAttempts() : way.firstAttempts();
-        this.tracksInnerCalls = way.plan().encloses() && !run.method().isIntercepted();
-        this.mayRepeat = way.plan().mayRepeat();
-        String name = firstAttempts == null ? way.name() : firstAttempts.name();
+                run.method().isPooled() ? ((PooledMethod) run.method()).firstAttempts() : chain.firstAttempts();
+        this.tracksInnerCalls = chain.plan().encloses() && !run.method().isIntercepted();
+        this.mayRepeat = chain.plan().mayRepeat();
+        String name = firstAttempts == null ? chain.name() : firstAttempts.name();
         PendingCall pending = run.pending();
         if (pending != null) {
             this.marks = pending.marks();

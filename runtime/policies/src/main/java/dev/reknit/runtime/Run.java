@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public final class Run {
-    private final Way way;
+    private final PolicyChain chain;
     private final @Nullable Object self;
     private final @Nullable Object[] arguments;
 
@@ -126,18 +126,18 @@ public final class Run {
      * @param timedFor see {@link #timedFor()}
      */
     Run(
-            Way way,
+            PolicyChain chain,
             @Nullable Object self,
             @Nullable Object[] arguments,
             long @Nullable [] tickets,
             @Nullable Attempt body,
             int timedFor) {
-        this(way, self, arguments, tickets, body, timedFor, /* pending= */ null);
+        this(chain, self, arguments, tickets, body, timedFor, /* pending= */ null);
     }
 
     /** Creates the layers, on any thread if the call has been pending. */
     Run(
-            Way way,
+            PolicyChain chain,
             @Nullable Object self,
             @Nullable Object[] arguments,
             long @Nullable [] tickets,
@@ -145,9 +145,9 @@ public final class Run {
             int timedFor,
             @Nullable PendingCall pending) {
         this.generation = pending == null ? Host.generation() : pending.generation;
-        Guarded method = way.method();
-        Environment environment = way.environment();
-        this.way = way;
+        Guarded method = chain.method();
+        Environment environment = chain.environment();
+        this.chain = chain;
         this.self = self;
         this.arguments = arguments;
         this.attempts = new AttemptRunner(this, body);
@@ -155,23 +155,23 @@ public final class Run {
         if (pending != null) {
             stages().resume(pending);
         }
-        this.trace = way.plan().isEmpty() || method.isPooled() || pending != null || environment.tracing() == null
+        this.trace = chain.plan().isEmpty() || method.isPooled() || pending != null || environment.tracing() == null
                 ? null
                 : CallTrace.begin(environment, method.site());
         // A pool (a redundant field) passes tickets exactly if it has made the first attempt itself.
-        boolean beganOnFastPath = !way.detours() && (tickets != null || !method.isPooled());
-        this.repeats = new Repeats(this, way, beganOnFastPath);
-        this.layers = new LayerChain(this, way, tickets, body);
+        boolean beganOnFastPath = !chain.needsSlowPath() && (tickets != null || !method.isPooled());
+        this.repeats = new Repeats(this, chain, beganOnFastPath);
+        this.layers = new LayerChain(this, chain, tickets, body);
         this.memory = new CallMemory(self, method.method());
-        if (tickets != null && tickets.length > way.slots() && method.hasRewindableParameter()) {
-            Objects.requireNonNull(attempts.inputs()).adoptPositions(tickets, way.slots());
+        if (tickets != null && tickets.length > chain.slots() && method.hasRewindableParameter()) {
+            Objects.requireNonNull(attempts.inputs()).adoptPositions(tickets, chain.slots());
         }
     }
 
     /** Creates a run that is over, and only carries a deferred result to woven code. */
     @SuppressWarnings("NullAway") // Such a run has no layers and makes no attempt.
-    Run(Way way, @Nullable Object[] arguments, @Nullable Object deferred) {
-        this.way = way;
+    Run(PolicyChain chain, @Nullable Object[] arguments, @Nullable Object deferred) {
+        this.chain = chain;
         this.self = null;
         this.arguments = arguments;
         this.attempts = null;
@@ -202,7 +202,7 @@ public final class Run {
         if (verdict == null) {
             verdict = classification().verdict(self, value, failure);
             // If the settings follow Resilience4j, a retry does not wait for the rate limit's next permit.
-            if (!way.plan().awaitsPermits()
+            if (!chain.plan().awaitsPermits()
                     && failure != null
                     && FailureMatcher.isCausedBy(failure, RateLimitException.class)) {
                 verdict = verdict.after(Duration.ZERO);
@@ -416,7 +416,7 @@ public final class Run {
     private void count(boolean returned) {
         if (!isEndReported) {
             isEndReported = true;
-            way.ended(returned, usedFallback);
+            chain.ended(returned, usedFallback);
         }
     }
 
@@ -496,7 +496,7 @@ public final class Run {
     /** Returns the stages of this call. An asynchronous call creates them before it leaves the caller's thread. */
     AttemptStages stages() {
         if (stages == null) {
-            stages = new AttemptStages(this, way);
+            stages = new AttemptStages(this, chain);
         }
         return stages;
     }
@@ -640,7 +640,7 @@ public final class Run {
 
     /** Returns the method that was called. */
     public Guarded method() {
-        return way.method();
+        return chain.method();
     }
 
     /** Returns the receiver; null for a static method. */
@@ -661,7 +661,7 @@ public final class Run {
 
     /** Returns the environment, with the clock, randomness and listeners. */
     public Environment environment() {
-        return way.environment();
+        return chain.environment();
     }
 
     /** Returns the thread that made the call. Call it while a layer is created. */
@@ -711,11 +711,11 @@ public final class Run {
      * @hidden Internal; not part of the API.
      */
     public Classification classification() {
-        return way.plan().classification();
+        return chain.plan().classification();
     }
 
     Plan plan() {
-        return way.plan();
+        return chain.plan();
     }
 
     AttemptRunner attempts() {

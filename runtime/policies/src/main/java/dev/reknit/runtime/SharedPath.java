@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The equivalent of a woven wrapper (see {@link Gate}) for the calls of a {@link Guard} or a {@link MethodGuard}, which
  * have no such wrapper.
  *
- * <p>A call enters the {@link Admission}s in the <i>slots</i> of its {@link Way}, keeps a <i>ticket</i> from each, and
+ * <p>A call enters the {@link Admission}s in the <i>slots</i> of its {@link PolicyChain}, keeps a <i>ticket</i> from each, and
  * runs the body. After a success it leaves them in reverse order. Any other outcome continues in a {@link Run}.
  *
  * <p>Each of the eight slots has its own variable and call site. A loop would need to allocate an array of tickets, and
@@ -26,7 +26,7 @@ final class SharedPath {
      * @param staged whether the body returns a stage
      */
     static @Nullable Object call(
-            Gate gate, Way way, boolean staged, @Nullable Object self, @Nullable Object key, Attempt body)
+            Gate gate, PolicyChain chain, boolean staged, @Nullable Object self, @Nullable Object key, Attempt body)
             throws Throwable {
         long t0 = NOT_ENTERED;
         long t1 = NOT_ENTERED;
@@ -38,39 +38,39 @@ final class SharedPath {
         long t7 = NOT_ENTERED;
         Object result;
         try {
-            t0 = way.slot0.enter(self, key);
-            t1 = way.slot1.enter(self, key);
-            t2 = way.slot2.enter(self, key);
-            t3 = way.slot3.enter(self, key);
-            t4 = way.slot4.enter(self, key);
-            t5 = way.slot5.enter(self, key);
-            t6 = way.slot6.enter(self, key);
-            t7 = way.slot7.enter(self, key);
+            t0 = chain.slot0.enter(self, key);
+            t1 = chain.slot1.enter(self, key);
+            t2 = chain.slot2.enter(self, key);
+            t3 = chain.slot3.enter(self, key);
+            t4 = chain.slot4.enter(self, key);
+            t5 = chain.slot5.enter(self, key);
+            t6 = chain.slot6.enter(self, key);
+            t7 = chain.slot7.enter(self, key);
             result = body.make();
         } catch (Throwable failure) {
-            return failed(gate, way, staged, new long[] {t0, t1, t2, t3, t4, t5, t6, t7}, failure, self, key, body);
+            return failed(gate, chain, staged, new long[] {t0, t1, t2, t3, t4, t5, t6, t7}, failure, self, key, body);
         }
         // Leave the slots from the innermost outward. Each assignment is always true: it records that a slot has been
         // left, in case an outer slot returns false and the call continues on the slow path.
         if ((!staged || Gate.succeededAlready(result))
-                && (t7 == QUIET || way.slot7.leave(t7, self, key, result))
+                && (t7 == QUIET || chain.slot7.leave(t7, self, key, result))
                 && (t7 = LEFT) == LEFT
-                && (t6 == QUIET || way.slot6.leave(t6, self, key, result))
+                && (t6 == QUIET || chain.slot6.leave(t6, self, key, result))
                 && (t6 = LEFT) == LEFT
-                && (t5 == QUIET || way.slot5.leave(t5, self, key, result))
+                && (t5 == QUIET || chain.slot5.leave(t5, self, key, result))
                 && (t5 = LEFT) == LEFT
-                && (t4 == QUIET || way.slot4.leave(t4, self, key, result))
+                && (t4 == QUIET || chain.slot4.leave(t4, self, key, result))
                 && (t4 = LEFT) == LEFT
-                && (t3 == QUIET || way.slot3.leave(t3, self, key, result))
+                && (t3 == QUIET || chain.slot3.leave(t3, self, key, result))
                 && (t3 = LEFT) == LEFT
-                && (t2 == QUIET || way.slot2.leave(t2, self, key, result))
+                && (t2 == QUIET || chain.slot2.leave(t2, self, key, result))
                 && (t2 = LEFT) == LEFT
-                && (t1 == QUIET || way.slot1.leave(t1, self, key, result))
+                && (t1 == QUIET || chain.slot1.leave(t1, self, key, result))
                 && (t1 = LEFT) == LEFT
-                && (t0 == QUIET || way.slot0.leave(t0, self, key, result))) {
+                && (t0 == QUIET || chain.slot0.leave(t0, self, key, result))) {
             return result;
         }
-        return returned(way, staged, new long[] {t0, t1, t2, t3, t4, t5, t6, t7}, result, self, key, body);
+        return returned(chain, staged, new long[] {t0, t1, t2, t3, t4, t5, t6, t7}, result, self, key, body);
     }
 
     /**
@@ -80,7 +80,7 @@ final class SharedPath {
      */
     static @Nullable Object failed(
             Gate gate,
-            Way way,
+            PolicyChain chain,
             boolean staged,
             long @Nullable [] tickets,
             Throwable failure,
@@ -88,7 +88,7 @@ final class SharedPath {
             @Nullable Object key,
             Attempt body)
             throws Throwable {
-        Run run = gate.beginRun(way, tickets, failure, self, arguments(key, body), body);
+        Run run = gate.beginRun(chain, tickets, failure, self, arguments(key, body), body);
         if (run == null) {
             // The call has no run, for instance because the method has no policies.
             throw failure instanceof UnguardedFailure unguarded ? unguarded.failure() : failure;
@@ -105,7 +105,7 @@ final class SharedPath {
 
     /** Continues after a first attempt that returned; see {@link #failed}. */
     static @Nullable Object returned(
-            Way way,
+            PolicyChain chain,
             boolean staged,
             long @Nullable [] tickets,
             @Nullable Object result,
@@ -116,13 +116,13 @@ final class SharedPath {
         // An asynchronous call needs no run if it has no policies, or if it is finished: a null stage counts as a
         // success, and without tickets no admission is waiting for the outcome.
         boolean isFinished = result == null && tickets == null;
-        if (staged && (isFinished || way.plan().isEmpty())) {
+        if (staged && (isFinished || chain.plan().isEmpty())) {
             return result;
         }
         if (staged) {
-            return StageDriver.follow(way, tickets, result, self, arguments(key, body), body);
+            return StageDriver.follow(chain, tickets, result, self, arguments(key, body), body);
         }
-        Run run = new Run(way, self, arguments(key, body), tickets, body, /* timedFor= */ 0);
+        Run run = new Run(chain, self, arguments(key, body), tickets, body, /* timedFor= */ 0);
         return makeFurtherAttempts(CallDriver.returned(run, result), body);
     }
 

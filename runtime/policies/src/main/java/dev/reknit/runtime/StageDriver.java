@@ -62,7 +62,7 @@ final class StageDriver {
     /** Continues a call whose first attempt has returned, without a run if possible. Returns the caller's stage. */
     @SuppressWarnings("unchecked") // PendingCall checks the type of the result.
     static CompletableFuture<Object> follow(
-            Way way,
+            PolicyChain chain,
             long @Nullable [] tickets,
             @Nullable Object result,
             @Nullable Object self,
@@ -71,11 +71,11 @@ final class StageDriver {
         LazyCall<Object> subscription =
                 body instanceof LazyCall.Source<?> source ? (LazyCall<Object>) source.subscription() : null;
         CompletableFuture<Object> pending = subscription == null || PendingCall.suits(subscription)
-                ? PendingCall.begin(way, tickets, result, self, arguments, body, subscription)
+                ? PendingCall.begin(chain, tickets, result, self, arguments, body, subscription)
                 : null;
         return pending != null
                 ? pending
-                : new StageDriver(new Run(way, self, arguments, tickets, body, /* timedFor= */ 0)).follow(result);
+                : new StageDriver(new Run(chain, self, arguments, tickets, body, /* timedFor= */ 0)).follow(result);
     }
 
     /** Waits for the stage of the first attempt, and returns the caller's stage. */
@@ -98,7 +98,7 @@ final class StageDriver {
     CompletableFuture<Object> failed(Throwable failure) {
         drive(layers.firstFailed(failure));
         // All threads share a detour, and would contend for its lock to read its cause.
-        if (!(failure instanceof Detour) && run.stages().adapter() == null && Interrupts.isReportedBy(failure)) {
+        if (!(failure instanceof SlowPathSignal) && run.stages().adapter() == null && Interrupts.isReportedBy(failure)) {
             // Restores the interrupt status, since the caller gets a stage and cannot catch the exception.
             Thread.currentThread().interrupt();
         }
@@ -137,7 +137,7 @@ final class StageDriver {
             }
         } else {
             result.fail(failure);
-            GivenUp.completed(failure);
+            ExhaustedRetries.completed(failure);
         }
         return null;
     }

@@ -237,11 +237,11 @@ public final class States {
      *
      * @hidden Internal; not part of the API.
      */
-    public List<Entry<Leasing>> leasing() {
-        List<Entry<Leasing>> found = new ArrayList<>();
+    public List<Entry<PermitSource>> leasing() {
+        List<Entry<PermitSource>> found = new ArrayList<>();
         for (Entry<?> each : all(Object.class)) {
-            if (each.state instanceof Leasing leasing && leasing.leased() > 0) {
-                found.add(new Entry<>(each.bean, each.name, leasing));
+            if (each.state instanceof PermitSource permitSource && permitSource.leased() > 0) {
+                found.add(new Entry<>(each.bean, each.name, permitSource));
             }
         }
         return found;

@@ -32,7 +32,7 @@ public final class SuspendFunction implements DeferredResult<Object> {
     /** Returns the adapter for a suspend function; null if the Kotlin extension is missing. */
     static @Nullable DeferredResult<?> of(Method method) {
         List<Coroutines> found =
-                Parts.of(Coroutines.class, method.getDeclaringClass().getClassLoader());
+                Services.of(Coroutines.class, method.getDeclaringClass().getClassLoader());
         return found.isEmpty() ? null : new SuspendFunction(found.get(0), valueType(method), null);
     }
 

@@ -37,9 +37,9 @@ class ColdStartTest {
 
     /** For a method that only has {@code @Retry}, and succeeds. */
     private static final String WITHOUT_PLAN = """
-            Admission Admission$1 Admission$2 Admission$3 Classification Declared Detour Environment EventDelivery
+            Admission Admission$1 Admission$2 Admission$3 Classification AnnotationLookup SlowPathSignal Environment EventDelivery
             Environment$Callbacks FastPaths Gate GuardTarget GuardTarget$Named Guarded LazyConfiguration PerClass Plan
-            PolicyFactories PolicyFactory States States$1 States$Table Way WeavingFormat event.Event event.Listener
+            PolicyFactories PolicyFactory States States$1 States$Table PolicyChain WeavingFormat event.Event event.Listener
             event.Site internal.SourceProbe internal.StackReserve metrics.Metrics repeat.AttemptMark
             repeat.FirstAttempts$Effect time.Clock time.Scheduler time.SystemTime ~Classifier ~Key ~Verdict$Repeat
             """;
@@ -47,13 +47,13 @@ class ColdStartTest {
     /** In addition, for a plan with a retry and a breaker. */
     private static final String PLAN = """
             DeferredResult DeferredResults FailureMatcher GeneratedClasses GuardedMethod Layer MetaAnnotations
-            MethodStatus MethodStatus$NanoTime Observers Parts PlanBuilder PlanContext Policy States$Key Supertypes
-            Violation WayCache WayCache$1 budget.BudgetNumbers circuitbreaker.BitWindow circuitbreaker.Breaker
+            MethodStatus MethodStatus$NanoTime Observers Services PlanBuilder PlanContext Policy States$Key Supertypes
+            Violation ChainCache ChainCache$1 budget.BudgetNumbers circuitbreaker.BitWindow circuitbreaker.Breaker
             circuitbreaker.BreakerCounters circuitbreaker.BreakerListener circuitbreaker.BreakerMonitoring
             circuitbreaker.BreakerNumbers circuitbreaker.BreakerPolicy circuitbreaker.BreakerSelector
             circuitbreaker.BreakerSelector$One circuitbreaker.BreakerSettings circuitbreaker.CircuitBreakerFactory
             circuitbreaker.CircuitState circuitbreaker.CircuitState$Closed circuitbreaker.CircuitState$Forced
-            circuitbreaker.CircuitState$HalfOpen circuitbreaker.CircuitState$Open circuitbreaker.OneAdmission
+            circuitbreaker.CircuitState$HalfOpen circuitbreaker.CircuitState$Open circuitbreaker.SingleBreakerAdmission
             circuitbreaker.PackedCounts circuitbreaker.StateChangePublisher
             circuitbreaker.Ticket circuitbreaker.Window config.SettingException
             circuitbreaker.BreakerFailures internal.AdmissionStack
@@ -62,7 +62,7 @@ class ColdStartTest {
             metrics.Instrument metrics.InvocationMeters metrics.MeterSet metrics.RetryMeters metrics.RetryMeters$End
             retry.BackoffDelays retry.RetryFactory retry.RetryNumbers retry.RetryPolicy
             retry.RetryPolicy$RulesOutRetry retry.RetrySettings
-            time.Daemons time.Daemons$Creation time.Nanos view.Viewed ~Backoff ~BreakerScope ~BreakerState
+            time.Daemons time.Daemons$Creation time.Nanos view.ViewContributor ~Backoff ~BreakerScope ~BreakerState
             ~BreakerWindow ~CircuitBreaker ~CircuitBreakerOpenException ~FaultToleranceException
             ~ResultRejectedException ~Retry WovenPolicies config.SyntheticAnnotation config.PlainAnnotations
             config.PlainAnnotations$OfRetry config.PlainAnnotations$OfCircuitBreaker
@@ -70,7 +70,7 @@ class ColdStartTest {
 
     /** In addition, for a guard with the same policies. Barriers in this nest load the classes of {@code state}. */
     private static final String GUARD = """
-            Attempt Guard Guard$Body GuardedLambda Guarded$ResultTest IdlePolicies Invoker LaterWork
+            Attempt Guard Guard$Body GuardedLambda Guarded$ResultTest IdlePolicies Invoker UnfinishedResults
             OutcomePredicate$Overload PolicySettings PolicySettings$Answer SharedPath config.GuardNames config.Target
             state.UseLog state.TouchLog state.TouchLog$1
             """;
@@ -86,7 +86,7 @@ class ColdStartTest {
 
     /** In addition, for a file with a setting of the method. */
     private static final String SETTINGS = SOURCES + """
-            IdlePolicies config.Amount config.Durations config.Key config.Overrides$Attributes config.PropertiesFile
+            IdlePolicies config.DurationValue config.Durations config.Key config.Overrides$Attributes config.PropertiesFile
             config.Setting config.Texts config.Texts$Text config.Values
             internal.PolicyOptions internal.PolicyOptions$Kind internal.PolicyOptions$Option
             """;
@@ -371,7 +371,7 @@ class ColdStartTest {
     @Test
     void builtInPolicies_agreeWithTheirFactories() {
         List<PolicyFactory<?>> factories = PolicyFactories.BUILT_IN.values().stream()
-                .<PolicyFactory<?>>map(each -> Parts.own(PolicyFactory.class, each))
+                .<PolicyFactory<?>>map(each -> Services.own(PolicyFactory.class, each))
                 .toList();
 
         assertThat(factories)

@@ -3,7 +3,7 @@ package dev.reknit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.RecordedEvents;
@@ -33,13 +33,13 @@ class CopiedMarkTest {
 
     @Test
     void markWithAnUnassignedNumber_isNotReportedAsOrphaned() {
-        Keeper keeper = new Keeper() {
+        ChangeTracker tracker = new ChangeTracker() {
             @Override
-            protected void told(Marked object) {}
+            protected void notified(Marked object) {}
         };
         Part part = new Part();
-        assertThat(keeper.keep(part, 1)).isTrue();
-        keeper.retire();
+        assertThat(tracker.keep(part, 1)).isTrue();
+        tracker.retire();
         long issued = part.mark;
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         RecordedEvents events = new RecordedEvents();
@@ -47,11 +47,11 @@ class CopiedMarkTest {
 
         try (Environment.Binding bound = environment.bind()) {
             part.mark = issued ^ UNUSED_NUMBER_BIT;
-            Keeper.written(part);
+            ChangeTracker.written(part);
             assertThat(events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
 
             part.mark = issued;
-            Keeper.written(part);
+            ChangeTracker.written(part);
             assertThat(events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).hasSize(1);
         }
     }

@@ -14,25 +14,25 @@ final class GateLoop {
 
     static @Nullable Object call(Gate gate, @Nullable Object self, Body body, @Nullable Object... arguments)
             throws Throwable {
-        Way way = null;
+        PolicyChain chain = null;
         long ticket = Admission.NOT_ENTERED;
         Run run = null;
         do {
             Object result;
             try {
                 if (run == null) {
-                    way = gate.begin(self);
-                    ticket = way == null ? Admission.QUIET : way.slot0.enter(self, null);
+                    chain = gate.begin(self);
+                    ticket = chain == null ? Admission.QUIET : chain.slot0.enter(self, null);
                 }
                 result = body.run();
             } catch (Throwable failure) {
-                run = gate.failed(run, way, Gate.tickets(way, ticket), failure, self, arguments);
+                run = gate.failed(run, chain, Gate.tickets(chain, ticket), failure, self, arguments);
                 continue;
             }
-            if (run == null && (way == null || ticket == Admission.QUIET || way.slot0.leave(ticket, self, null))) {
+            if (run == null && (chain == null || ticket == Admission.QUIET || chain.slot0.leave(ticket, self, null))) {
                 return result;
             }
-            run = gate.returned(run, way, Gate.tickets(way, ticket), result, self, arguments);
+            run = gate.returned(run, chain, Gate.tickets(chain, ticket), result, self, arguments);
         } while (!run.isOver());
         return run.value();
     }

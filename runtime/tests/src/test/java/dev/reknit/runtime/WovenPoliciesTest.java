@@ -118,8 +118,8 @@ class WovenPoliciesTest {
         annotations.addAll(List.of(Classify.class, Idempotent.class, Configured.class, Checkpointed.class));
         for (Method method : woven(type)) {
             WovenPolicies values = passedFor(method);
-            Declared passed = Declared.of(method, type, values);
-            Declared reflected = Declared.of(method);
+            AnnotationLookup passed = AnnotationLookup.of(method, type, values);
+            AnnotationLookup reflected = AnnotationLookup.of(method);
 
             assertThat(values).as("%s", method).isNotNull();
             assertThat(passed.woven()).isEqualTo(reflected.woven());
@@ -147,7 +147,7 @@ class WovenPoliciesTest {
     void methodsWithTheSameHash_keepTheirOwnValues() throws Exception {
         assertThat(GuardedMethod.valuesName("sendAa", "()V")).isEqualTo(GuardedMethod.valuesName("sendBB", "()V"));
         for (Method each : woven(Colliding.class)) {
-            assertThat(Declared.of(each, Colliding.class, passedFor(each)).annotation(Retry.class))
+            assertThat(AnnotationLookup.of(each, Colliding.class, passedFor(each)).annotation(Retry.class))
                     .isEqualTo(each.getAnnotation(Retry.class));
         }
     }
@@ -155,7 +155,7 @@ class WovenPoliciesTest {
     private static List<Method> woven(Class<?> type) {
         List<Method> methods = Stream.of(type.getDeclaredMethods())
                 .filter(each -> !each.getName().startsWith(GuardedMethod.BODY_PREFIX))
-                .filter(each -> Declared.of(each).isWoven())
+                .filter(each -> AnnotationLookup.of(each).isWoven())
                 .toList();
         assertThat(methods).isNotEmpty();
         return methods;

@@ -126,7 +126,7 @@ class ArchitectureTest {
                             "restore: RestorePoint RestorePoints$Restored"),
                     releasedIn(
                             RUNTIME + "journal",
-                            "records: CommitRecord Declaration LoggedPart RecordType Region UnitRecord",
+                            "records: CommitRecord Declaration LoggedPart RecordType Region TransactionRecord",
                             "records: JournaledMethod JournaledMethods",
                             "commands: Journal JournalGate JournalOwner EffectLogging Identities OrderedCalls",
                             "commands: NewCollectors Recorded SameInputs WorkflowBody"),
@@ -135,7 +135,7 @@ class ArchitectureTest {
                             "stored: GraphMerge RecordSink StateReadException",
                             "types: ClassTable ConstructorValues LaterClasses ParameterTypes Saveable Settling",
                             "types: StateCodec StateOwner StateOwners StateReader StateTypes StateWriter",
-                            "write: Audit CallEncoding Elements GraphEncoding Keys ObjectTable SecondLook WrittenHash",
+                            "write: Audit CallEncoding Elements GraphEncoding Keys ObjectTable EncodingVerifier WrittenHash",
                             "read: CallDecoding CallShape FieldNotes GraphDecoding ValueCopier",
                             "compare: StateChanges StateHash StateImage StateNode StateTree"),
                     releasedIn(

@@ -42,9 +42,9 @@ class StoredNamesTest {
             "FaultToleranceException",
             // Control flow: Reknit catches these, and never attaches them to another exception.
             "cluster.internal.state.ReplicatedState$ObjectRemoved",
-            "runtime.Detour",
+            "runtime.SlowPathSignal",
             "runtime.internal.UnguardedFailure",
-            "runtime.redundancy.Front$FailedResult",
+            "runtime.redundancy.PoolProxy$FailedResult",
             // Errors, which halt a run without an outcome.
             "runtime.state.verify.RollbackTrial$InjectedFailure",
             "workflow.internal.execution.Halt",

@@ -6,7 +6,7 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.cli.Reknit;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.lock.LeaseStoreProvider;
 import dev.reknit.runtime.store.Stores;
 import java.lang.reflect.Field;
@@ -45,7 +45,7 @@ class ReferenceTest {
     @Test
     void lockProperties_areThoseOfAllProviders() {
         Set<String> known = new HashSet<>(Set.of("type", "folder"));
-        Parts.of(LeaseStoreProvider.class).forEach(each -> known.addAll(each.words()));
+        Services.of(LeaseStoreProvider.class).forEach(each -> known.addAll(each.words()));
         assertThat(properties.section("Locks").names()).hasSameElementsAs(known);
     }
 
@@ -132,7 +132,7 @@ class ReferenceTest {
             objects that calls have stored        | runtime.durable.changes.WatchList.MAX_ARGUMENTS
             bytes in those stored objects         | runtime.durable.changes.WatchList.MAX_ARGUMENT_BYTES
             elements of a watched                 | runtime.durable.changes.WatchList.MAX_ELEMENTS
-            references searched                   | runtime.state.KeptParts.MAX_REFERENCES
+            references searched                   | runtime.state.RetainedParts.MAX_REFERENCES
             seconds that shutdown waits           | runtime.durable.checkpoint.CallStillRunningException.WAIT_SECONDS
             waits for an outbox                   | runtime.durable.Delivery.LONGEST_WAIT_SECONDS
             """)

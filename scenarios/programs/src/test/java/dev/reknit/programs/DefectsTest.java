@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.launcher.SlowExcept;
 import dev.reknit.programs.Mutant.Defect;
 import dev.reknit.programs.ShippingTrial.Size;
-import dev.reknit.runtime.state.Verification.Level;
+import dev.reknit.runtime.state.VerificationMode.Level;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -36,12 +36,12 @@ class DefectsTest {
             new Defect("a former owner is not notified", "CallChanges", "isOurs", "notifyOthers"),
             new Defect("a part that has come back is ignored", "CallChanges", "isOurs", "addShared"),
             new Defect("dates in a moved part are not shared", "GraphEncoding", "", "shareUnmarkedIn"),
-            new Defect("a copy counts as its original", "Keeper", "bound", "identityHashCode"),
+            new Defect("a copy counts as its original", "ChangeTracker", "bound", "identityHashCode"),
             new Defect("a copier overwrites the mark", "ScopeTouches", "", "restoreIdentity"),
             new Defect("a rollback skips fields", "FieldsUndo", "undo", "reknit.undo"));
 
     static final List<Defect> OF_CALLS = List.of(
-            new Defect("the undo log is taken for the list of all changes", "Keeper", "written", "told"),
+            new Defect("the undo log is taken for the list of all changes", "ChangeTracker", "written", "notified"),
             new Defect("changes outside of calls are not logged before the next call", "CommandCall", "", "beforeCall"),
             new Defect("parts that are handed out are not compared", "WatchList", "addRead", "addHandedOut"),
             new Defect("elements as arguments are copies", "Identities", "has", "numberOf"),

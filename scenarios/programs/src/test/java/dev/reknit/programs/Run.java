@@ -5,7 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.LogSettings;
@@ -45,7 +45,7 @@ final class Run implements AutoCloseable, Player.Listener {
 
     /** Verifies its calls from now on, without fallback comparisons. */
     void verify() {
-        verification = Verification.enable(environment, Verification.Level.STRICT);
+        verification = VerificationMode.enable(environment, VerificationMode.Level.STRICT);
     }
 
     /** Constructs the objects, and returns their recovered states. */

@@ -3,7 +3,7 @@ package dev.reknit.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.programs.ShippingTrial.Size;
-import dev.reknit.runtime.state.Verification.Level;
+import dev.reknit.runtime.state.VerificationMode.Level;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;

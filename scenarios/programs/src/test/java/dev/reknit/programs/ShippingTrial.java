@@ -8,7 +8,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
@@ -61,7 +61,7 @@ final class ShippingTrial {
      * @param filling how many parcels each depot has besides, which only move when it is closed
      * @param steps how many calls each thread makes at a time
      */
-    record Size(int depots, int filling, int threads, int steps, int runs, Verification.Level verification) {}
+    record Size(int depots, int filling, int threads, int steps, int runs, VerificationMode.Level verification) {}
 
     private record Drawn(Call call, String depot, String other, int parcel, int value, boolean fails) {
         void makeOn(Shipping program) {
@@ -83,7 +83,7 @@ final class ShippingTrial {
             RecordedEvents events = new RecordedEvents();
             environment.add(events);
             try (Environment.Binding bound = environment.bind();
-                    Environment.Binding verified = Verification.enable(environment, size.verification)) {
+                    Environment.Binding verified = VerificationMode.enable(environment, size.verification)) {
                 run(environment, events, run);
             }
         }

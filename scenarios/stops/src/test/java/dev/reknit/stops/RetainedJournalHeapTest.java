@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.reknit.cli.inspect.Holdings;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.durable.Backups;
@@ -78,8 +78,8 @@ class RetainedJournalHeapTest {
             assertThat(records).as("the journal is retained").hasValueGreaterThan(sessions);
             assertThat(entries).hasValueLessThan(2 * LIVE);
             assertThat(Timeline.ofPresent(view).objects()).hasSizeLessThan(2 * LIVE);
-            Holdings holdings = Holdings.of(view);
-            assertThat(holdings).extracting("names", MAP).hasSizeLessThan(2 * LIVE);
+            StoreInventory inventory = StoreInventory.of(view);
+            assertThat(inventory).extracting("names", MAP).hasSizeLessThan(2 * LIVE);
         }
         assertThat(Application.command(0, "log", store.toString()))
                 .contains("s0")

@@ -4,11 +4,11 @@ import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
-import dev.reknit.runtime.Leasing;
+import dev.reknit.runtime.PermitSource;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.testkit.Chaos;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitExtension;
@@ -103,19 +103,19 @@ public final class Samples {
     static class Verifying {
         @Test
         void off() {
-            Assertions.assertFalse(Verification.isOn());
+            Assertions.assertFalse(VerificationMode.isOn());
         }
 
         @Test
         @ReknitTest(verify = true)
         void on(Environment environment) {
-            Assertions.assertTrue(Verification.isOn() && Verification.allowsFallbacks(environment));
+            Assertions.assertTrue(VerificationMode.isOn() && VerificationMode.allowsFallbacks(environment));
         }
 
         @Test
         @ReknitTest(fallbackComparisons = false)
         void strict(Environment environment) {
-            Assertions.assertTrue(Verification.isOn() && !Verification.allowsFallbacks(environment));
+            Assertions.assertTrue(VerificationMode.isOn() && !VerificationMode.allowsFallbacks(environment));
         }
     }
 
@@ -123,7 +123,7 @@ public final class Samples {
     static class CatchesVerificationFailure {
         @Test
         void catches() {
-            Assertions.assertNotNull(Verification.failure("Shop.sell()", "Shop.sold", "Shop.sold differs", null));
+            Assertions.assertNotNull(VerificationMode.failure("Shop.sell()", "Shop.sold", "Shop.sold differs", null));
         }
     }
 
@@ -199,7 +199,7 @@ public final class Samples {
 
     @ReknitTest
     static class LeavesPermit {
-        private static final class Permits implements Leasing {
+        private static final class Permits implements PermitSource {
             @Override
             public int leased() {
                 return 2;

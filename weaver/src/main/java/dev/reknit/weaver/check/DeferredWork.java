@@ -2,8 +2,8 @@ package dev.reknit.weaver.check;
 
 import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.FutureInterface;
-import dev.reknit.runtime.LaterWork;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.UnfinishedResults;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -40,7 +40,7 @@ public final class DeferredWork {
             "java/lang/Runnable",
             "kotlin/jvm/functions/Function0");
 
-    /** The provider of each artifact that {@link Parts#adapterArtifact} names. */
+    /** The provider of each artifact that {@link Services#adapterArtifact} names. */
     private static final Map<String, String> CLASS_BY_ARTIFACT = Map.of(
             "dev.reknit:reknit-async", "dev/reknit/async/internal/AsyncResults",
             "dev.reknit:reknit-reactor", "dev/reknit/reactor/ReactorResults");
@@ -66,7 +66,7 @@ public final class DeferredWork {
         Type result = method.result();
         return returnsObjectOtherThanStage(method)
                 && !isCommonJdkType(result.getInternalName())
-                && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), LaterWork.TASKS));
+                && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), UnfinishedResults.TASKS));
     }
 
     /** Whether the method returns a task that starts only when it is subscribed to or run, unlike a future. */
@@ -85,7 +85,7 @@ public final class DeferredWork {
     }
 
     /** Warns if a policy guards only the call, and not the deferred work of its result. */
-    public static void warn(Subject at, Problems problems) {
+    public static void warn(AnnotationUse at, Problems problems) {
         MethodModel method = at.guarded();
         Type result = method.result();
         String remedy = returnsObjectOtherThanStage(method) ? remedy(result, at) : "";
@@ -103,7 +103,7 @@ public final class DeferredWork {
      * failover. A missing dependency is an error. A type without an adapter gets a warning, since the interface may be
      * a library's, of which the application calls other methods.
      */
-    public static void warnOfPool(Subject at, Problems problems, Type declared) {
+    public static void warnOfPool(AnnotationUse at, Problems problems, Type declared) {
         if (declared.getSort() != Type.OBJECT) {
             return;
         }
@@ -121,7 +121,7 @@ public final class DeferredWork {
         }
     }
 
-    private static void warnOfPoolMethod(Subject at, Problems problems, MethodModel method) {
+    private static void warnOfPoolMethod(AnnotationUse at, Problems problems, MethodModel method) {
         Type result = method.result();
         String remedy = method.has(Opcodes.ACC_PUBLIC) && returnsObjectOtherThanStage(method) ? remedy(result, at) : "";
         if ((remedy.isEmpty() && !method.isSuspend()) || isGuarded(method, at.index())) {
@@ -149,7 +149,7 @@ public final class DeferredWork {
 
     /** Returns the advice to add the dependency that guards a type; empty if there is none, or it is not missing. */
     public static String missingDependency(Type result, ClassIndex index) {
-        String artifact = Parts.adapterArtifact(result.getClassName());
+        String artifact = Services.adapterArtifact(result.getClassName());
         return artifact == null
                         || index.find(Objects.requireNonNull(CLASS_BY_ARTIFACT.get(artifact)))
                                 .isPresent()
@@ -158,13 +158,13 @@ public final class DeferredWork {
     }
 
     /** Returns the fix to suggest for a deferred type; empty if the type is not deferred. */
-    private static String remedy(Type result, Subject at) {
+    private static String remedy(Type result, AnnotationUse at) {
         String name = result.getInternalName();
         String remedy = remedyForTask(result, at.index());
         if (!remedy.isEmpty()) {
             return remedy;
         }
-        if (at.types().isAny(name, LaterWork.SEQUENCES)) {
+        if (at.types().isAny(name, UnfinishedResults.SEQUENCES)) {
             return "return a collection";
         }
         return FUNCTIONS.contains(name) ? "guard what it calls" : "";
@@ -181,7 +181,7 @@ public final class DeferredWork {
         if (types.isAny(name, List.of("org/reactivestreams/Publisher", "java/util/concurrent/Flow$Publisher"))) {
             return "declare the result as a Mono, Flux, Flowable, Multi or Flow.Publisher";
         }
-        return types.isAny(name, LaterWork.TASKS) || types.isAny(name, UNFINISHED_CALLS)
+        return types.isAny(name, UnfinishedResults.TASKS) || types.isAny(name, UNFINISHED_CALLS)
                 ? "return a CompletableFuture, or add a service for the type (" + SERVICE + ")"
                 : "";
     }
@@ -189,7 +189,7 @@ public final class DeferredWork {
     /** Whether an adapter of Reknit handles the type, or a {@link DeferredResult} service has it as its type argument. */
     private static boolean hasService(Type result, ClassIndex index) {
         String name = result.getInternalName();
-        boolean isKnown = Parts.adapterArtifact(result.getClassName()) != null;
+        boolean isKnown = Services.adapterArtifact(result.getClassName()) != null;
         if (isKnown && missingDependency(result, index).isEmpty()) {
             return true;
         }

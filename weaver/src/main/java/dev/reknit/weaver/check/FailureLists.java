@@ -28,15 +28,15 @@ public final class FailureLists {
     private static final String TIMEOUT = "Ldev/reknit/Timeout;";
     private static final String TIMED_OUT = "dev/reknit/TimeoutException";
 
-    private final Subject subject;
+    private final AnnotationUse annotationUse;
     private final Problems problems;
     /** The name of the attribute that includes failures, such as {@code retryOn}. */
     private final String on;
     /** The name of the attribute that excludes failures. */
     private final String except;
 
-    public FailureLists(Subject subject, Problems problems, String on, String except) {
-        this.subject = subject;
+    public FailureLists(AnnotationUse annotationUse, Problems problems, String on, String except) {
+        this.annotationUse = annotationUse;
         this.problems = problems;
         this.on = on;
         this.except = except;
@@ -47,7 +47,7 @@ public final class FailureLists {
      * the policy certainly cannot.
      */
     public boolean mayApplyTo(String failure) {
-        Types types = subject.types();
+        Types types = annotationUse.types();
         for (Type each : values().types(except)) {
             if (types.is(failure, each.getInternalName())) {
                 return false;
@@ -65,7 +65,7 @@ public final class FailureLists {
     public void checkNotEmpty() {
         if (values().isWritten(on) && values().types(on).isEmpty()) {
             problems.error(
-                    subject.declaration(),
+                    annotationUse.declaration(),
                     on,
                     List.of(),
                     "one or more classes",
@@ -77,8 +77,8 @@ public final class FailureLists {
     public void checkContradictions() {
         if (problems.wantsHints()) {
             // A namesake is an exception class that looks like a wrong import.
-            Namesakes.warn(subject, problems, on);
-            Namesakes.warn(subject, problems, except);
+            LookalikeExceptions.warn(annotationUse, problems, on);
+            LookalikeExceptions.warn(annotationUse, problems, except);
         }
         if (!values().isWritten(except)) {
             return;
@@ -90,7 +90,7 @@ public final class FailureLists {
         }
         if (isAllCovered(included, excluded)) {
             problems.error(
-                    subject.declaration(),
+                    annotationUse.declaration(),
                     except,
                     excluded,
                     null,
@@ -101,14 +101,14 @@ public final class FailureLists {
         for (Type each : included) {
             if (excluded.contains(each)) {
                 problems.error(
-                        subject.declaration(),
+                        annotationUse.declaration(),
                         except,
                         each,
                         null,
                         "is in " + on + " too, and " + except + " takes precedence; keep it in one of the two");
-            } else if (Namesakes.covers(subject, excluded, each)) {
+            } else if (LookalikeExceptions.covers(annotationUse, excluded, each)) {
                 problems.warning(
-                        subject.declaration(),
+                        annotationUse.declaration(),
                         on,
                         each,
                         "has no effect, since " + except + " = " + Display.value(excluded)
@@ -122,9 +122,9 @@ public final class FailureLists {
      * as a failure.
      */
     public void checkTimeouts() {
-        if (values().isWritten(on) && subject.hasPolicy(TIMEOUT) && !coversTimeout(on) && !coversTimeout(except)) {
+        if (values().isWritten(on) && annotationUse.hasPolicy(TIMEOUT) && !coversTimeout(on) && !coversTimeout(except)) {
             problems.warning(
-                    subject.declaration(),
+                    annotationUse.declaration(),
                     on,
                     values().types(on),
                     "does not cover dev.reknit.TimeoutException, so a call that times out does not count"
@@ -136,12 +136,12 @@ public final class FailureLists {
         return values().types(list).stream()
                 .map(Type::getInternalName)
                 .anyMatch(each ->
-                        each.endsWith("/TimeoutException") || subject.types().overlap(each, TIMED_OUT));
+                        each.endsWith("/TimeoutException") || annotationUse.types().overlap(each, TIMED_OUT));
     }
 
     private boolean isAllCovered(List<Type> types, List<Type> by) {
         for (Type each : types) {
-            if (!Namesakes.covers(subject, by, each)) {
+            if (!LookalikeExceptions.covers(annotationUse, by, each)) {
                 return false;
             }
         }
@@ -153,12 +153,12 @@ public final class FailureLists {
      * serve all methods, and asynchronous methods, whose stages may fail with anything.
      */
     public void checkOccurrence(Collection<MethodModel> invoked) {
-        MethodModel method = subject.guarded();
+        MethodModel method = annotationUse.guarded();
         if (!problems.wantsHints()
-                || !subject.isOwn()
+                || !annotationUse.isOwn()
                 || method.isAsynchronous()
-                || !declaresWhatItThrows(subject.type())
-                || subject.declares("Ldev/reknit/Classify;", "causes", true)) {
+                || !declaresWhatItThrows(annotationUse.type())
+                || annotationUse.declares("Ldev/reknit/Classify;", "causes", true)) {
             return;
         }
         Set<String> declared = new TreeSet<>();
@@ -176,10 +176,10 @@ public final class FailureLists {
         for (Type each : values().types(list)) {
             if (cannotOccur(each.getInternalName(), declared)) {
                 problems.warning(
-                        subject,
+                        annotationUse,
                         list,
                         each,
-                        "is not declared by " + subject.guarded().display()
+                        "is not declared by " + annotationUse.guarded().display()
                                 + ", so it occurs only where code throws it undeclared, as with @SneakyThrows;"
                                 + " declare it with throws, or remove it here");
             }
@@ -187,7 +187,7 @@ public final class FailureLists {
     }
 
     private boolean cannotOccur(String failure, Set<String> declared) {
-        Types types = subject.types();
+        Types types = annotationUse.types();
         boolean unchecked = types.mayBe(failure, "java/lang/RuntimeException")
                 || types.mayBe(failure, "java/lang/Error")
                 || types.mayBe("java/lang/RuntimeException", failure);
@@ -213,6 +213,6 @@ public final class FailureLists {
     }
 
     private AnnotationValues values() {
-        return subject.annotation();
+        return annotationUse.annotation();
     }
 }

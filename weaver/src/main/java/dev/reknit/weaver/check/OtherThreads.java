@@ -11,9 +11,9 @@ public final class OtherThreads {
     private OtherThreads() {}
 
     /** Returns a description of each call in the subject's method that hands work to other threads. */
-    public static Set<String> calls(Subject subject) {
+    public static Set<String> calls(AnnotationUse annotationUse) {
         Set<String> calls = new TreeSet<>();
-        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
+        NestTraversal.forEachCallOfPlatform(annotationUse, (owner, name, descriptor) -> {
             if (isForOthers(owner, name)) {
                 calls.add(owner.substring(owner.lastIndexOf('/') + 1) + "." + name + "(…)");
             }

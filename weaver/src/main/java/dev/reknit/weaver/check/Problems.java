@@ -31,17 +31,17 @@ public final class Problems {
     }
 
     /** Adds an error about an attribute's value, given in its class file representation. */
-    public void error(Subject at, String attribute, @Nullable Object found, @Nullable String allowed, String message) {
+    public void error(AnnotationUse at, String attribute, @Nullable Object found, @Nullable String allowed, String message) {
         add(Problem.Severity.ERROR, null, at, attribute, found == null ? null : Display.value(found), allowed, message);
     }
 
     /** Adds an error about the annotation as a whole. */
-    public void error(Subject at, String message) {
+    public void error(AnnotationUse at, String message) {
         add(Problem.Severity.ERROR, null, at, "", null, null, message);
     }
 
     /** Adds an error about a value that is out of range. */
-    public void error(Subject at, Violation violation) {
+    public void error(AnnotationUse at, Violation violation) {
         add(
                 Problem.Severity.ERROR,
                 null,
@@ -56,28 +56,28 @@ public final class Problems {
      * Adds a warning that only builds and the weave report show. A warning about durable state must have a code
      * instead.
      */
-    public void warning(Subject at, String message) {
+    public void warning(AnnotationUse at, String message) {
         add(Problem.Severity.WARNING, null, at, "", null, null, message);
     }
 
     /** Adds a warning that the agent can log. */
-    public void warning(WeaveCode code, Subject at, String message) {
+    public void warning(WeaveCode code, AnnotationUse at, String message) {
         add(Problem.Severity.WARNING, code, at, "", null, null, message);
     }
 
     /** Adds a warning that an attribute's value is ineffective. */
-    public void warning(Subject at, String attribute, Object found, String message) {
+    public void warning(AnnotationUse at, String attribute, Object found, String message) {
         warning(WeaveCode.ATTRIBUTE_INEFFECTIVE, at, attribute, found, message);
     }
 
-    void warning(WeaveCode code, Subject at, String attribute, Object found, String message) {
+    void warning(WeaveCode code, AnnotationUse at, String attribute, Object found, String message) {
         add(Problem.Severity.WARNING, code, at, attribute, Display.value(found), null, message);
     }
 
     private void add(
             Problem.Severity severity,
             @Nullable WeaveCode code,
-            Subject at,
+            AnnotationUse at,
             String attribute,
             @Nullable String found,
             @Nullable String allowed,

@@ -17,25 +17,25 @@ public final class Shape {
     private Shape() {}
 
     /** Whether every value has its attribute's type and none is missing. Adds an error for each mismatch. */
-    public static boolean fits(Subject subject, Problems problems) {
-        return fits(subject, subject.annotation(), "", problems);
+    public static boolean fits(AnnotationUse annotationUse, Problems problems) {
+        return fits(annotationUse, annotationUse.annotation(), "", problems);
     }
 
     /**
      * Checks another annotation that the subject relies on. Error messages put {@code prefix} before the attribute
      * names.
      */
-    public static boolean fits(Subject subject, AnnotationValues annotation, String prefix, Problems problems) {
+    public static boolean fits(AnnotationUse annotationUse, AnnotationValues annotation, String prefix, Problems problems) {
         boolean fits = true;
         for (Method each : annotation.type().getDeclaredMethods()) {
             Object value = annotation.written().values().get(each.getName());
             if (value == null && !annotation.hasDefault(each.getName())) {
                 fits = false;
-                problems.error(subject, prefix + each.getName(), null, null, "is missing" + REMEDY);
+                problems.error(annotationUse, prefix + each.getName(), null, null, "is missing" + REMEDY);
             } else if (value != null && !AttributeTypes.fits(each.getReturnType(), value)) {
                 fits = false;
                 problems.error(
-                        subject,
+                        annotationUse,
                         prefix + each.getName(),
                         kind(value),
                         each.getReturnType().getSimpleName(),

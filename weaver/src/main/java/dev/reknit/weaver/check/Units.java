@@ -11,8 +11,8 @@ public final class Units {
      * Rejects a unit that is set without any of its amounts, because it would silently rescale the default of the
      * first. A default of 1 is no such mistake: it stands for one of the unit.
      */
-    public static void check(Subject subject, Problems problems, String unit, List<String> amounts) {
-        AnnotationValues values = subject.annotation();
+    public static void check(AnnotationUse annotationUse, Problems problems, String unit, List<String> amounts) {
+        AnnotationValues values = annotationUse.annotation();
         if (!values.isWritten(unit) || values.isDefault(unit) || isAnyWritten(values, amounts)) {
             return;
         }
@@ -20,9 +20,9 @@ public final class Units {
         String message = "is the unit of the default " + amount + " = " + values.value(amount) + "; write " + amount
                 + " as well";
         if (values.number(amount) > 1) {
-            problems.error(subject, unit, values.value(unit), null, message);
+            problems.error(annotationUse, unit, values.value(unit), null, message);
         } else if (values.number(amount) == 0) {
-            problems.warning(subject, unit, values.value(unit), message);
+            problems.warning(annotationUse, unit, values.value(unit), message);
         }
     }
 

@@ -21,7 +21,7 @@ final class AttemptsAdvice {
         if (gate.isQuiet()) {
             return false;
         }
-        run = gate.detour(self, arguments);
+        run = gate.takeSlowPath(self, arguments);
         return run != null && run.isOver();
     }
 

@@ -63,7 +63,7 @@ public final class LoadedRewriter {
         ClassFileLocator otherClasses = new IndexedClassFiles(index);
         // Byte Buddy describes the class from an outline without generic signatures and nested classes, and takes
         // missing types as empty. It would otherwise fail on classes that the JVM accepts.
-        ClassFileLocator outline = ClassFileLocator.Simple.of(name, Erased.outline(classFile));
+        ClassFileLocator outline = ClassFileLocator.Simple.of(name, ErasedTypeView.outline(classFile));
         TypePool pool = new TypePool.Default.WithLazyResolution(
                 new MissingTypes(),
                 new ClassFileLocator.Compound(outline, otherClasses),
@@ -78,7 +78,7 @@ public final class LoadedRewriter {
                 .with(MethodGraph.Compiler.ForDeclaredMethods.INSTANCE)
                 .with(Implementation.Context.Disabled.Factory.INSTANCE)
                 .redefine(type, fullClasses)
-                .visit(new Erased.Signature(plan.type().signature())) // Restores what the outline has hidden.
+                .visit(new ErasedTypeView.Signature(plan.type().signature())) // Restores what the outline has hidden.
                 .visit(tiers(plan));
         try (DynamicType.Unloaded<?> woven = builder.make(pool)) {
             return woven.getBytes();

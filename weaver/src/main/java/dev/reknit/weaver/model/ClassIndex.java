@@ -43,7 +43,7 @@ public final class ClassIndex {
 
     private final Map<String, Origin> origins = new ConcurrentHashMap<>();
     private final Map<String, Integer> otherFormats = new ConcurrentHashMap<>();
-    private final Carriers carriers = new Carriers(this);
+    private final ComposedAnnotations composedAnnotations = new ComposedAnnotations(this);
     private final EphemeralTypes ephemerals;
     private final NamedConstants constants;
 
@@ -427,8 +427,8 @@ public final class ClassIndex {
     }
 
     /** Returns the resolver of composed annotations. */
-    Carriers carriers() {
-        return carriers;
+    ComposedAnnotations composedAnnotations() {
+        return composedAnnotations;
     }
 
     /**

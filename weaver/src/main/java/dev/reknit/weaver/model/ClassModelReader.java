@@ -233,11 +233,11 @@ public final class ClassModelReader extends ClassVisitor {
         // From the inside out, the visitors find the one call to which the method only delegates, the inputs that a
         // journal cannot record, and the lookups of the caller.
         MethodVisitor code =
-                new CallerQuestions(callerLookups, new Unrecorded(unrecordedInputs, new PassedOn(delegatedCalls)));
-        // Effects lists the instructions that may mutate an object. GivenValues tells whether the value that a field is
+                new CallerInspections(callerLookups, new Unrecorded(unrecordedInputs, new DelegationDetector(delegatedCalls)));
+        // Effects lists the instructions that may mutate an object. ParameterOnStack tells whether the value that a field is
         // about to get is a parameter.
-        GivenValues givenValues = new GivenValues(descriptor, new Effects(effects, owner, code));
-        return new MethodVisitor(api, givenValues) {
+        ParameterOnStack parameterOnStack = new ParameterOnStack(descriptor, new Effects(effects, owner, code));
+        return new MethodVisitor(api, parameterOnStack) {
             @Override
             public AnnotationVisitor visitAnnotation(String descriptor, boolean visible) {
                 return new AnnotationReader(descriptor, memberAnnotations);
@@ -274,7 +274,7 @@ public final class ClassModelReader extends ClassVisitor {
             @Override
             public void visitFieldInsn(int opcode, String of, String field, String type) {
                 if ((opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) && of.equals(owner)) {
-                    writes.add(new MethodModel.FieldWrite(field, opcode == Opcodes.PUTSTATIC, givenValues.isGiven()));
+                    writes.add(new MethodModel.FieldWrite(field, opcode == Opcodes.PUTSTATIC, parameterOnStack.isGiven()));
                 }
                 super.visitFieldInsn(opcode, of, field, type);
             }

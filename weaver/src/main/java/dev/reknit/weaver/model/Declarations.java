@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *       the interface. This step is skipped for {@code equals}, {@code hashCode} and {@code toString}.
  * </ol>
  *
- * <p>In each place, the annotation may come from a {@linkplain Carriers composed annotation}. Not thread-safe.
+ * <p>In each place, the annotation may come from a {@linkplain ComposedAnnotations composed annotation}. Not thread-safe.
  */
 public final class Declarations {
     private static final Set<String> OBJECT_METHODS =
@@ -117,7 +117,7 @@ public final class Declarations {
      */
     public Map<String, String> unprefixed(Found found) {
         String by = found.by();
-        return by == null ? Map.of() : index.carriers().unprefixed("L" + by.replace('.', '/') + ";", new HashSet<>());
+        return by == null ? Map.of() : index.composedAnnotations().unprefixed("L" + by.replace('.', '/') + ";", new HashSet<>());
     }
 
     /** Finds an annotation on the nearest overridden method that has it. */
@@ -180,7 +180,7 @@ public final class Declarations {
         if (itself.isPresent()) {
             return new Found(itself.get(), owner, method, null);
         }
-        return index.carriers()
+        return index.composedAnnotations()
                 .find(annotations, descriptor)
                 .map(each -> new Found(each.annotation(), owner, method, binaryName(each.by())))
                 .orElse(null);

@@ -5,7 +5,7 @@ import dev.reknit.weaver.ModuleDeclaration;
 import dev.reknit.weaver.RuntimeFormat;
 import dev.reknit.weaver.RuntimePart;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModelReader;
@@ -152,26 +152,26 @@ public final class ProjectWeaver {
         if (!weaver.mayConcern(content, index::passesOnAnnotations) && weaver.letPass(name)) {
             return;
         }
-        Weaving weaving;
+        WeaveResult weaveResult;
         try {
-            weaving = weaver.weave(content, index);
+            weaveResult = weaver.weave(content, index);
         } catch (RuntimeException failure) {
             weaver.letPass(name);
             failures.put(FileTrees.className(file), failure);
             return;
         }
-        byte[] woven = weaving.classFile();
+        byte[] woven = weaveResult.classFile();
         if (woven != null) {
             if (inputs.options().coverage()) {
                 woven = CoveredBodies.reveal(woven, ClassModelReader.whole(content));
             }
             rewritten.put(file, woven);
             wovenClasses.put(file, woven);
-        } else if (weaving.alreadyWoven()) {
+        } else if (weaveResult.alreadyWoven()) {
             wovenClasses.put(file, content);
         }
-        report.add(weaving.report());
-        matchedRules.addAll(weaving.report().rules());
+        report.add(weaveResult.report());
+        matchedRules.addAll(weaveResult.report().rules());
     }
 
     /** Reports the problems of configuration, patterns, rules and other modules, grouped by file. */

@@ -1,6 +1,6 @@
 package dev.reknit.weaver.report;
 
-import dev.reknit.weaver.check.Namesakes;
+import dev.reknit.weaver.check.LookalikeExceptions;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.AnnotationModel.EnumValue;
 import dev.reknit.weaver.report.ClassReport.Attribute;
@@ -112,7 +112,7 @@ final class TextReport {
             return constant.name();
         }
         if (value instanceof Type type) {
-            return Namesakes.contain(type)
+            return LookalikeExceptions.contain(type)
                     ? type.getClassName()
                     : type.getClassName().substring(type.getClassName().lastIndexOf('.') + 1);
         }

@@ -161,7 +161,7 @@ final class AttemptsWrapper {
             gate.load(code, owner);
             emit.loadSelf();
             code.visitVarInsn(Opcodes.ALOAD, result);
-            emit.callRuntime(Names.GATE, "look", "(Ljava/lang/Object;Ljava/lang/Object;)V");
+            emit.callRuntime(Names.GATE, "checkResult", "(Ljava/lang/Object;Ljava/lang/Object;)V");
         }
     }
 
@@ -222,22 +222,22 @@ final class AttemptsWrapper {
     /** Generates the start of a call: enters each admission and stores its ticket. */
     private void enterAdmissions(List<Object> locals) {
         if (!isSlotOptional) {
-            findWay(locals);
+            findChain(locals);
             code.visitVarInsn(Opcodes.ASTORE, way);
             enterSlots();
             return;
         }
         Label skipped = new Label();
-        loadWay("begin");
+        loadChain("begin");
         code.visitVarInsn(Opcodes.ASTORE, way);
-        jumpWithoutWay(skipped);
+        jumpWithoutChain(skipped);
         enterSlots();
         code.visitLabel(skipped);
         emit.frame(locals);
         code.visitInsn(Opcodes.NOP); // Another frame may follow, and each needs an instruction of its own.
     }
 
-    private void jumpWithoutWay(Label target) {
+    private void jumpWithoutChain(Label target) {
         code.visitVarInsn(Opcodes.ALOAD, way);
         code.visitJumpInsn(Opcodes.IFNULL, target);
     }
@@ -258,13 +258,13 @@ final class AttemptsWrapper {
      * declaring class, so that case is tested first: JIT-compiled code can test it with a pointer that it has already
      * loaded, whereas the gate's general lookup takes three dependent loads.
      */
-    private void findWay(List<Object> locals) {
+    private void findChain(List<Object> locals) {
         if (emit.isOfOwner()) {
-            loadWay("ownWay");
+            loadChain("ownChain");
             return;
         }
         if (!emit.canNameOwner()) {
-            loadWay("way");
+            loadChain("chain");
             return;
         }
         Label other = new Label();
@@ -273,16 +273,16 @@ final class AttemptsWrapper {
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.OBJECT, "getClass", "()Ljava/lang/Class;", false);
         code.visitLdcInsn(Type.getObjectType(owner));
         code.visitJumpInsn(Opcodes.IF_ACMPNE, other);
-        loadWay("ownWay");
+        loadChain("ownChain");
         code.visitJumpInsn(Opcodes.GOTO, found);
         code.visitLabel(other);
         emit.frame(locals);
-        loadWay("way");
+        loadChain("chain");
         code.visitLabel(found);
         emit.frame(locals, Names.WAY);
     }
 
-    private void loadWay(String name) {
+    private void loadChain(String name) {
         gate.load(code, owner);
         emit.loadSelf();
         emit.callRuntime(Names.GATE, name, "(Ljava/lang/Object;)L" + Names.WAY + ";");
@@ -293,7 +293,7 @@ final class AttemptsWrapper {
         for (int slot = tickets.length - 1; slot >= 0; slot--) {
             Label left = new Label();
             if (isSlotOptional) {
-                jumpWithoutWay(left);
+                jumpWithoutChain(left);
             }
             code.visitVarInsn(Opcodes.LLOAD, tickets[slot]);
             code.visitInsn(Opcodes.LCONST_0); // 0 is the ticket Admission.QUIET

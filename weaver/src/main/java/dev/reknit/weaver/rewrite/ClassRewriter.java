@@ -297,7 +297,7 @@ public final class ClassRewriter extends ClassVisitor {
         if (method == null || method.isStatic() || (method.has(Opcodes.ACC_SYNTHETIC) && !method.isInitializer())) {
             return code;
         }
-        return new FrontPrologue(code, type, method, body);
+        return new ProxyPrologue(code, type, method, body);
     }
 
     /** Makes a method throw if the plan refuses it, because it is invalid and must not run unguarded. */
@@ -335,7 +335,7 @@ public final class ClassRewriter extends ClassVisitor {
         ValuesMethod.writeAll(cv, plan, index);
         if (plan.replicas() != null) {
             int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
-            addField(flags, FrontPrologue.FIELD, FrontPrologue.FIELD_DESCRIPTOR, null);
+            addField(flags, ProxyPrologue.FIELD, ProxyPrologue.FIELD_DESCRIPTOR, null);
         }
         if (serialVersion != null && !hasSerialVersion) {
             int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL;
@@ -404,7 +404,7 @@ public final class ClassRewriter extends ClassVisitor {
             all.add(durable);
         }
         if (plan.replicas() != null) {
-            all.add(FrontPrologue.gate(type));
+            all.add(ProxyPrologue.gate(type));
         }
         if (!plainReads.isEmpty()) {
             all.add(ReadPrologue.gate(type));

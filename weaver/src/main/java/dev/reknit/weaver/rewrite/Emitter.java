@@ -192,7 +192,7 @@ final class Emitter {
         for (Type each : parameters) {
             code.visitVarInsn(Opcodes.ALOAD, writer);
             code.visitVarInsn(each.getOpcode(Opcodes.ILOAD), local);
-            Encoded.of(each).put(code);
+            EncodingCalls.of(each).put(code);
             local += each.getSize();
         }
     }

@@ -5,7 +5,7 @@ import dev.reknit.runtime.Gate;
 import dev.reknit.runtime.Generated;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Run;
-import dev.reknit.runtime.Way;
+import dev.reknit.runtime.PolicyChain;
 import dev.reknit.runtime.durable.AtomicGate;
 import dev.reknit.runtime.durable.DurableGate;
 import dev.reknit.runtime.encoding.types.StateReader;
@@ -22,7 +22,7 @@ import net.bytebuddy.jar.asm.Type;
 final class Names {
     static final String GENERATED = Type.getDescriptor(Generated.class);
     static final String GATE = Type.getInternalName(Gate.class);
-    static final String WAY = Type.getInternalName(Way.class);
+    static final String WAY = Type.getInternalName(PolicyChain.class);
     static final String ADMISSION = Type.getInternalName(Admission.class);
     static final String RUN = Type.getInternalName(Run.class);
     static final String CHECKPOINT_GATE = Type.getInternalName(CheckpointGate.class);

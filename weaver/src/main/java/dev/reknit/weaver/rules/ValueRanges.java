@@ -2,7 +2,7 @@ package dev.reknit.weaver.rules;
 
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -81,7 +81,7 @@ final class ValueRanges {
 
     private static void check(AnnotationValues values) {
         Problems problems = new Problems();
-        Checks.check(new Subject(ANY_CLASS, ANY_METHOD, null, values, new ClassIndex(name -> null)), problems);
+        Checks.check(new AnnotationUse(ANY_CLASS, ANY_METHOD, null, values, new ClassIndex(name -> null)), problems);
         for (Problem each : problems.all()) {
             if (each.severity() == Problem.Severity.ERROR && isAboutValuesAlone(values, each)) {
                 String found = each.found() == null ? "" : " = " + each.found();

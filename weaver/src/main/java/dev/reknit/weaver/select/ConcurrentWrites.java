@@ -4,7 +4,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.HarmlessCalls;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.ClassIndex;
@@ -53,7 +53,7 @@ final class ConcurrentWrites {
         this.writes = writes;
     }
 
-    void check(MethodPlan method, Subject subject, Problems problems) {
+    void check(MethodPlan method, AnnotationUse annotationUse, Problems problems) {
         if (method.method().isStatic()) {
             return;
         }
@@ -81,7 +81,7 @@ final class ConcurrentWrites {
         if (!nested.isEmpty()) {
             problems.warning(
                     WeaveCode.NESTED_CALL_NOT_ATOMIC,
-                    subject,
+                    annotationUse,
                     "changes another durable object by " + String.join(", ", nested)
                             + ", which a rollback cannot undo once another thread has changed the same data;"
                             + " annotate this method with @Atomic instead");
@@ -89,19 +89,19 @@ final class ConcurrentWrites {
         if (!given.isEmpty()) {
             problems.warning(
                     WeaveCode.STATE_WRITTEN_CONCURRENTLY,
-                    subject,
+                    annotationUse,
                     "changes a thread-safe object that it was given, by " + String.join(", ", given)
                             + ", and a rollback does not exclude the other threads that use it; if it is a service, mark its class or the field @Ephemeral; if it is data, use @Atomic here and on that object's writing methods");
         }
-        checkPlainMethods(method.method(), subject, /* withLock= */ false, problems);
+        checkPlainMethods(method.method(), annotationUse, /* withLock= */ false, problems);
     }
 
     /** Rejects a method whose state a plain method writes under a lock: that lock does not cover the rollback. */
-    void checkLockingWriters(MethodModel method, Subject subject, Problems problems) {
-        checkPlainMethods(method, subject, /* withLock= */ true, problems);
+    void checkLockingWriters(MethodModel method, AnnotationUse annotationUse, Problems problems) {
+        checkPlainMethods(method, annotationUse, /* withLock= */ true, problems);
     }
 
-    private void checkPlainMethods(MethodModel method, Subject subject, boolean withLock, Problems problems) {
+    private void checkPlainMethods(MethodModel method, AnnotationUse annotationUse, boolean withLock, Problems problems) {
         if (method.isStatic() || plan.durable() != null || !isForThreads(type)) {
             return;
         }
@@ -125,14 +125,14 @@ final class ConcurrentWrites {
         }
         if (!fields.isEmpty() && withLock) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "writes " + String.join(", ", fields) + ", and the lock of " + String.join(", ", writers)
                             + " does not last until a rollback has ended, which would lose their changes; annotate"
                             + " those methods with @Checkpointed too");
         } else if (!fields.isEmpty()) {
             problems.warning(
                     WeaveCode.STATE_WRITTEN_CONCURRENTLY,
-                    subject,
+                    annotationUse,
                     "writes " + String.join(", ", fields) + ", which another thread can change by "
                             + String.join(", ", writers)
                             + " before a rollback has ended; give all these methods a state annotation, or declare"

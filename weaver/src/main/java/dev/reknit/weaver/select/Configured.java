@@ -4,7 +4,7 @@ import dev.reknit.Probe;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
-import dev.reknit.runtime.config.Validity;
+import dev.reknit.runtime.config.SettingValidation;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.weaver.check.Problem;
@@ -53,7 +53,7 @@ public final class Configured {
         settings.forEach(each -> this.settings.put(each.key(), each));
         for (Setting each : this.settings.values()) {
             try {
-                keys.add(new ConfiguredKey(each, Validity.check(each, POLICIES)));
+                keys.add(new ConfiguredKey(each, SettingValidation.check(each, POLICIES)));
             } catch (SettingException refused) {
                 problems.add(problem(each.origin(), "", each.key(), refused));
             }
@@ -151,8 +151,8 @@ public final class Configured {
         if (applicable.isEmpty()) {
             return List.of();
         }
-        List<Problem> found = new ArrayList<>(Unreached.warnings(type, plan.method(), asConfigured, index));
-        found.removeAll(Unreached.warnings(type, plan.method(), plan.applied(), index));
+        List<Problem> found = new ArrayList<>(UnreachablePolicies.warnings(type, plan.method(), asConfigured, index));
+        found.removeAll(UnreachablePolicies.warnings(type, plan.method(), plan.applied(), index));
         found.replaceAll(each -> withOrigin(each, applicable));
         return found;
     }

@@ -8,7 +8,7 @@ import dev.reknit.runtime.config.Values;
 import dev.reknit.runtime.internal.MaxAttempts;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -88,7 +88,7 @@ record ConfiguredPolicy(
             return;
         }
         Problems asConfigured = new Problems();
-        Checks.check(new Subject(type, method, null, applied.values().with(changes), index), asConfigured);
+        Checks.check(new AnnotationUse(type, method, null, applied.values().with(changes), index), asConfigured);
         for (Problem each : asConfigured.all()) {
             if (each.severity() == Problem.Severity.ERROR) {
                 found.add(Configured.withOrigin(each, applicable));

@@ -3,7 +3,7 @@ package dev.reknit.weaver.select;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
@@ -24,7 +24,7 @@ public final class InterfaceMethods {
         if (!plans.isEmpty()) {
             problems.warning(
                     WeaveCode.REST_CLIENT_UNGUARDED,
-                    new Subject(
+                    new AnnotationUse(
                             type,
                             plans.get(0).method(),
                             null,

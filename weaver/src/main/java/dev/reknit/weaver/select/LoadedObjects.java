@@ -2,7 +2,7 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param subtypes returns the known direct subtypes of a type; null if they are unknown
  */
 record LoadedObjects(
-        Subject at, StateWrites writes, @Nullable Function<String, Set<String>> subtypes) {
+        AnnotationUse at, StateWrites writes, @Nullable Function<String, Set<String>> subtypes) {
 
     private static final String IDEMPOTENT = "Ldev/reknit/Idempotent;";
 

@@ -1,6 +1,6 @@
 package dev.reknit.weaver.select;
 
-import dev.reknit.runtime.Way;
+import dev.reknit.runtime.PolicyChain;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.MethodModel;
@@ -106,7 +106,7 @@ public record MethodPlan(
         if (deferred || readsOnce || mayMarkCallers()) {
             slots = Math.max(slots, 1);
         }
-        return Math.min(slots, Way.SLOTS);
+        return Math.min(slots, PolicyChain.SLOTS);
     }
 
     /** Returns whether the code asks for a policy, rather than only rules, which select methods by pattern. */

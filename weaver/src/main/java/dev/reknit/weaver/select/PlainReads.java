@@ -6,7 +6,7 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Finds the methods of a durable class that open no rollback scope because they are {@linkplain Changes read-only}, but
+ * Finds the methods of a durable class that open no rollback scope because they are {@linkplain MutationAnalysis read-only}, but
  * that must still consult the other cluster members if the store is a cluster.
  */
 public final class PlainReads {

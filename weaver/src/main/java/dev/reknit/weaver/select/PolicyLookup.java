@@ -105,7 +105,7 @@ final class PolicyLookup {
 
     /** A method that changes nothing does not need the class's {@code @Checkpointed}, unless it is replicated. */
     private boolean needsCheckpointOfClass(MethodModel method) {
-        return isCoveredByClass(method) && (isReplicated() || Changes.maybeMadeBy(type, method));
+        return isCoveredByClass(method) && (isReplicated() || MutationAnalysis.maybeMadeBy(type, method));
     }
 
     /**

@@ -2,7 +2,7 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.InUnit;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -92,7 +92,7 @@ final class RuleMerge {
                 warnOfContradiction(attribute, each.getValue(), rule);
             } else if (isUnitTaken(attribute, ruleValues, before)) {
                 problems.warning(
-                        subject(ruleValues),
+                        annotationUse(ruleValues),
                         attribute,
                         each.getValue(),
                         rule.place() + ": not applied, because " + sourceOfUnit(attribute)
@@ -112,7 +112,7 @@ final class RuleMerge {
         if (winner != null && !value.equals(values.get(attribute))) {
             AnnotationValues ruleValues = new AnnotationValues(guard.annotation(), rule.annotation());
             problems.warning(
-                    subject(ruleValues),
+                    annotationUse(ruleValues),
                     attribute,
                     value,
                     rule.place() + ": contradicts " + winner
@@ -166,7 +166,7 @@ final class RuleMerge {
             if (each instanceof Type named
                     && index.find(named.getInternalName()).isEmpty()) {
                 problems.error(
-                        subject(ruleValues),
+                        annotationUse(ruleValues),
                         attribute,
                         named,
                         "binary names of classes that " + type.binaryName() + " sees, such as com.acme.Foo$Inner",
@@ -177,7 +177,7 @@ final class RuleMerge {
         return true;
     }
 
-    private Subject subject(AnnotationValues ruleValues) {
-        return new Subject(type, method, null, ruleValues, index);
+    private AnnotationUse annotationUse(AnnotationValues ruleValues) {
+        return new AnnotationUse(type, method, null, ruleValues, index);
     }
 }

@@ -11,7 +11,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.policy.ReadOnceTypes;
 import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.check.replay.JournalChoice;
@@ -134,11 +134,11 @@ public final class Selection {
     private void checkWholePlan(Configured configured) {
         problems.addAll(UncoveredMethods.problems(type, index, origins));
         problems.addAll(StateGaps.warnings(plan(), index));
-        problems.addAll(ForbiddingCallees.warnings(plan(), index, configured));
+        problems.addAll(NonIdempotentCallees.warnings(plan(), index, configured));
         problems.addAll(UnprefixedAttributes.warnings(plan(), index));
         problems.addAll(InterfaceMethods.warnings(type, index));
         if (hints) {
-            problems.addAll(Multiplied.warnings(type, methods, index));
+            problems.addAll(NestedRetries.warnings(type, methods, index));
             problems.addAll(SharedPolicies.warnings(type, methods, index));
         }
     }
@@ -167,12 +167,12 @@ public final class Selection {
                 Applied.Source.CLASS,
                 owner == type ? null : owner.binaryName());
         Problems found = new Problems();
-        Subject subject = new Subject(type, null, null, classPolicy.values(), index);
-        Checks.check(subject, found);
-        warnOfInheritedChanges(subject, found);
+        AnnotationUse annotationUse = new AnnotationUse(type, null, null, classPolicy.values(), index);
+        Checks.check(annotationUse, found);
+        warnOfInheritedChanges(annotationUse, found);
         if (!found.hasErrors()) {
-            JournalChoice choice = JournalChoice.of(subject, found);
-            journal = checkReplay(choice, subject, found);
+            JournalChoice choice = JournalChoice.of(annotationUse, found);
+            journal = checkReplay(choice, annotationUse, found);
         }
         problems.addAll(found.all());
         if (!found.hasErrors()) {
@@ -181,13 +181,13 @@ public final class Selection {
         }
     }
 
-    private void warnOfInheritedChanges(Subject subject, Problems found) {
+    private void warnOfInheritedChanges(AnnotationUse annotationUse, Problems found) {
         List<String> uncheckpointedMethods =
                 InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
         if (!uncheckpointedMethods.isEmpty()) {
             found.warning(
                     WeaveCode.WRITE_INHERITED,
-                    subject,
+                    annotationUse,
                     "inherits " + String.join(", ", uncheckpointedMethods)
                             + ", whose calls are not checkpointed, so that its changes go undetected; annotate the"
                             + " class that it comes from, or override it");
@@ -199,13 +199,13 @@ public final class Selection {
      * that logs calls gets the findings as problems. For a class that logs effects, they become <i>hazards</i> in the
      * returned choice, which the runtime reports if configuration replicates the class and so requires replay.
      */
-    private static JournalChoice checkReplay(JournalChoice choice, Subject subject, Problems found) {
+    private static JournalChoice checkReplay(JournalChoice choice, AnnotationUse annotationUse, Problems found) {
         if (choice.logsEffects()) {
             Problems hazards = new Problems();
-            ReplayCheck.check(subject, hazards);
+            ReplayCheck.check(annotationUse, hazards);
             return choice.with(hazards.all());
         }
-        ReplayCheck.check(subject, found);
+        ReplayCheck.check(annotationUse, found);
         return choice;
     }
 
@@ -216,7 +216,7 @@ public final class Selection {
             Applied applied =
                     PolicyLookup.plainPolicy(PolicyAnnotation.REDUNDANT, onClass.annotation(), Applied.Source.CLASS);
             Problems found = new Problems();
-            Checks.check(new Subject(type, null, null, applied.values(), index), found);
+            Checks.check(new AnnotationUse(type, null, null, applied.values(), index), found);
             problems.addAll(found.all());
             replicas = found.hasErrors() || durable == null ? null : applied;
         }
@@ -244,12 +244,12 @@ public final class Selection {
     private void checkOwnership() {
         AnnotationModel declared = type.annotation(OwnsStateCheck.ANNOTATION).orElse(null);
         if (declared != null) {
-            Subject subject = new Subject(type, null, null, new AnnotationValues(OwnsState.class, declared), index);
+            AnnotationUse annotationUse = new AnnotationUse(type, null, null, new AnnotationValues(OwnsState.class, declared), index);
             Problems found = new Problems();
-            Checks.check(subject, found);
+            Checks.check(annotationUse, found);
             if (methods.stream()
                     .noneMatch(each -> each.hasState() && !each.method().isStatic())) {
-                OwnsStateCheck.checkWithoutOwnCalls(subject, found);
+                OwnsStateCheck.checkWithoutOwnCalls(annotationUse, found);
             }
             problems.addAll(found.all());
         }
@@ -258,7 +258,7 @@ public final class Selection {
             if (declared != null && (each.isStatic() || each.hasEphemeralAnnotation())) {
                 Problems found = new Problems();
                 found.error(
-                        new Subject(type, null, each, new AnnotationValues(OwnsState.class, declared), index),
+                        new AnnotationUse(type, null, each, new AnnotationValues(OwnsState.class, declared), index),
                         "declares data, but a static or @Ephemeral field is not state; remove one of the two");
                 problems.addAll(found.all());
             }
@@ -403,10 +403,10 @@ public final class Selection {
     private boolean validate(MethodModel method, Applied applied, List<Problem> ofMethod) {
         // Hints are optional only for call policies, which form the attempts tier.
         Problems found = new Problems(hints || applied.guard().tier() != PolicyAnnotation.Tier.ATTEMPTS);
-        Subject subject = new Subject(type, method, null, applied.values(), index);
-        Checks.check(subject, found);
+        AnnotationUse annotationUse = new AnnotationUse(type, method, null, applied.values(), index);
+        Checks.check(annotationUse, found);
         if (journal != null) {
-            journal = checkReplay(journal, subject, found);
+            journal = checkReplay(journal, annotationUse, found);
         }
         for (Problem each : found.all()) {
             ofMethod.add(applied.withRule(each));
@@ -439,7 +439,7 @@ public final class Selection {
         for (String each : method.callerQuestions()) {
             found.warning(
                     WeaveCode.METHOD_CALLER_SENSITIVE,
-                    new Subject(type, method, null, first.values(), index),
+                    new AnnotationUse(type, method, null, first.values(), index),
                     "finds its own class when it looks up its caller by " + each
                             + "; look it up in a method without policies, and pass the result");
         }
@@ -454,12 +454,12 @@ public final class Selection {
         }
         Problems found = new Problems();
         Applied outermost = active.get(0);
-        DeferredWork.warn(new Subject(type, method, null, outermost.values(), index), found);
+        DeferredWork.warn(new AnnotationUse(type, method, null, outermost.values(), index), found);
         for (Problem each : found.all()) {
             problems.add(outermost.withRule(each));
         }
         if (hints) {
-            problems.addAll(Unreached.warnings(type, method, active, index));
+            problems.addAll(UnreachablePolicies.warnings(type, method, active, index));
         }
         return new MethodPlan(
                 method,
@@ -529,7 +529,7 @@ public final class Selection {
             if (own.isPresent() && guard.onField() && guard.tier() == PolicyAnnotation.Tier.ATTEMPTS) {
                 Applied applied = PolicyLookup.plainPolicy(guard, own.get(), Applied.Source.FIELD);
                 Problems found = new Problems();
-                Checks.check(new Subject(type, null, field, applied.values(), index), found);
+                Checks.check(new AnnotationUse(type, null, field, applied.values(), index), found);
                 if (!found.hasErrors()) {
                     undeclared.checkPool(field, applied, found);
                 }
@@ -548,7 +548,7 @@ public final class Selection {
         Optional<AnnotationModel> own = AnnotationModel.find(declared, Type.getDescriptor(mark));
         if (own.isPresent()) {
             Problems found = new Problems();
-            Checks.check(new Subject(type, null, field, new AnnotationValues(mark, own.get()), index), found);
+            Checks.check(new AnnotationUse(type, null, field, new AnnotationValues(mark, own.get()), index), found);
             problems.addAll(found.all());
         }
     }

@@ -2,7 +2,7 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Detects methods of a class that call each other and share a bulkhead or a rate limit. A bulkhead from
- * one class-level annotation is exempt, as a retry is in {@link Multiplied}: the runtime applies it once.
+ * one class-level annotation is exempt, as a retry is in {@link NestedRetries}: the runtime applies it once.
  */
 final class SharedPolicies {
     private SharedPolicies() {}
@@ -28,7 +28,7 @@ final class SharedPolicies {
                         : OwnCalls.nearest(type, outer.method(), sharing(outerPolicy, outer, methods));
                 if (!called.isEmpty()) {
                     problems.warning(
-                            new Subject(type, outer.method(), null, outerPolicy.values(), index),
+                            new AnnotationUse(type, outer.method(), null, outerPolicy.values(), index),
                             "calls " + called.get(0).method().display() + ", " + consequence);
                 }
             }

@@ -3,7 +3,7 @@ package dev.reknit.weaver.select;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.OwnsStateCheck;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateWrites;
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subtypes returns the known direct subtypes of a type
  */
-record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<String, Set<String>> subtypes) {
+record SharedServices(ClassPlan plan, AnnotationUse at, StateWrites writes, Function<String, Set<String>> subtypes) {
     /** Rejects the meters that a durable class would save. A rollback would reset their counts of failures. */
-    static void checkSavedMeters(Subject at, Problems problems) {
+    static void checkSavedMeters(AnnotationUse at, Problems problems) {
         for (FieldModel field : at.type().fields()) {
             String held = undeclaredType(field, at);
             if (held != null && isMeter(held, at)) {
@@ -39,7 +39,7 @@ record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<S
         }
     }
 
-    private static boolean isMeter(String name, Subject at) {
+    private static boolean isMeter(String name, AnnotationUse at) {
         return CapturableTypes.isMeter(name.replace('/', '.'))
                 || (!RawClassFile.isPlatform(name)
                         && at.index().find(name).stream()
@@ -48,7 +48,7 @@ record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<S
     }
 
     /** Rejects the thread-safe objects of the JDK that a class is given. Those that it creates are its data. */
-    static void checkGiven(Subject at, Problems problems) {
+    static void checkGiven(AnnotationUse at, Problems problems) {
         for (FieldModel field : at.type().fields()) {
             String held = undeclaredType(field, at);
             if (held != null
@@ -88,7 +88,7 @@ record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<S
         }
     }
 
-    private static void ask(String verb, String held, FieldModel field, Subject at, Problems problems) {
+    private static void ask(String verb, String held, FieldModel field, AnnotationUse at, Problems problems) {
         problems.error(
                 at,
                 verb + " thread-safe " + held.replace('/', '.') + " in " + field.name() + "; "
@@ -96,7 +96,7 @@ record SharedServices(ClassPlan plan, Subject at, StateWrites writes, Function<S
     }
 
     /** Returns the internal name of the type of a state field, or null if the field needs no further declaration. */
-    private static @Nullable String undeclaredType(FieldModel field, Subject at) {
+    private static @Nullable String undeclaredType(FieldModel field, AnnotationUse at) {
         Type type = Type.getType(field.descriptor());
         return type.getSort() == Type.OBJECT
                         && mayChange(field)

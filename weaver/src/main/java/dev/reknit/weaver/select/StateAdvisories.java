@@ -3,7 +3,7 @@ package dev.reknit.weaver.select;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.check.state.MisusedMembers;
 import dev.reknit.weaver.check.state.State;
@@ -38,7 +38,7 @@ public final class StateAdvisories {
         StateWrites writes = new StateWrites(index);
         Applied first = plan.firstStatePolicy();
         if (first != null) {
-            Subject type = new Subject(plan.type(), null, null, first.values(), index);
+            AnnotationUse type = new AnnotationUse(plan.type(), null, null, first.values(), index);
             new SharedServices(plan, type, writes, subtypes).check(isCopiedLibrary, problems);
             MisusedMembers members = new MisusedMembers(type, writes, problems);
             members.checkPools(plan.type());
@@ -51,7 +51,7 @@ public final class StateAdvisories {
     }
 
     private static void checkHasState(
-            ClassPlan plan, Subject at, Function<String, Set<String>> subtypes, Problems problems) {
+            ClassPlan plan, AnnotationUse at, Function<String, Set<String>> subtypes, Problems problems) {
         List<ClassModel> classes = at.index().withSuperclasses(at.type());
         List<FieldModel> fields = classes.stream()
                 .flatMap(each -> each.fields().stream())

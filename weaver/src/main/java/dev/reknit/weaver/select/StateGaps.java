@@ -8,7 +8,7 @@ import dev.reknit.weaver.check.Hierarchy.Located;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.check.state.AtomicCheck;
@@ -35,7 +35,7 @@ final class StateGaps {
     private final ClassPlan classPlan;
     private final MethodPlan methodPlan;
     private final Applied statePolicy;
-    private final Subject subject;
+    private final AnnotationUse annotationUse;
     private final StateWrites writes;
     private final Problems problems = new Problems();
 
@@ -44,7 +44,7 @@ final class StateGaps {
         this.classPlan = classPlan;
         this.methodPlan = methodPlan;
         this.statePolicy = statePolicy;
-        this.subject = new Subject(classPlan.type(), methodPlan.method(), null, statePolicy.values(), index);
+        this.annotationUse = new AnnotationUse(classPlan.type(), methodPlan.method(), null, statePolicy.values(), index);
         this.writes = writes;
     }
 
@@ -74,7 +74,7 @@ final class StateGaps {
         }
         if (statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
                 || !statePolicy.values().flag("readOnly")) {
-            concurrent.check(methodPlan, subject, problems);
+            concurrent.check(methodPlan, annotationUse, problems);
         }
         Applied fallback = methodPlan.applied(PolicyAnnotation.FALLBACK);
         if (fallback != null && classPlan.durable() != null && isJournaledOrAtomic) {
@@ -90,10 +90,10 @@ final class StateGaps {
     }
 
     private void checkDeferredWork() {
-        if (DeferredWork.returnsTask(methodPlan.method(), subject.index()) && changesState()) {
+        if (DeferredWork.returnsTask(methodPlan.method(), annotationUse.index()) && changesState()) {
             problems.warning(
                     WeaveCode.METHOD_DEFERS_WORK,
-                    subject,
+                    annotationUse,
                     "covers only the call itself: it returns "
                             + methodPlan.method().result().getClassName()
                             + ", whose failure rolls nothing back, and whose later changes are not part of the call;"
@@ -124,7 +124,7 @@ final class StateGaps {
             if (isRetried(each.getInternalName(), retry.values()) && changesState()) {
                 problems.warning(
                         WeaveCode.RETRY_WITHOUT_ROLLBACK,
-                        subject,
+                        annotationUse,
                         "keeps the changes of an attempt that throws " + each.getClassName()
                                 + ", which is in skipOn, and a retry applies them again; list it in the retry's abortOn"
                                 + " or answers, unless the method continues from its progress");
@@ -133,9 +133,9 @@ final class StateGaps {
     }
 
     private boolean isRetried(String failure, AnnotationValues retry) {
-        Types types = subject.types();
+        Types types = annotationUse.types();
         return (retry.number("maxRetries") != 0 || retry.flag("awaitRecovery"))
-                && !subject.declares("Ldev/reknit/Idempotent;", "value", false)
+                && !annotationUse.declares("Ldev/reknit/Idempotent;", "value", false)
                 && !failure.equals("java/lang/InterruptedException")
                 && retry.types("retryOn").stream().anyMatch(each -> types.overlap(failure, each.getInternalName()))
                 && Stream.concat(retry.types("abortOn").stream(), retry.types("answers").stream())
@@ -149,7 +149,7 @@ final class StateGaps {
             if (fallsBackWithoutRepeating() && mayFailResult() && changesState()) {
                 problems.warning(
                         WeaveCode.FAILED_RESULT_COMMITTED,
-                        subject,
+                        annotationUse,
                         "keeps the changes of a result that @Classify counts as failed, although @Fallback replaces"
                                 + " that result; set " + ROLL_BACK_FAILED_RESULT
                                 + " = true, or false if the changes must stay");
@@ -158,7 +158,7 @@ final class StateGaps {
                 && statePolicy.values().flag(ROLL_BACK_FAILED_RESULT)
                 && !methodPlan.classifiesResults()) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     ROLL_BACK_FAILED_RESULT,
                     true,
                     "has no effect unless a policy has a result to @Classify; remove it");
@@ -183,7 +183,7 @@ final class StateGaps {
         }
         AnnotationValues classify = applied.values();
         for (String attribute : List.of("failIf", "retryIf")) {
-            for (Located each : subject.hierarchy().methods(classify.text(attribute))) {
+            for (Located each : annotationUse.hierarchy().methods(classify.text(attribute))) {
                 if (each.method().parameters().length == 1 && mayTest(each.method(), result.name())) {
                     return true;
                 }
@@ -197,32 +197,32 @@ final class StateGaps {
         if (!(Types.boxed(Signatures.parameters(predicate).get(0)) instanceof TypeUse.Named tested)) {
             return true;
         }
-        Types types = subject.types();
+        Types types = annotationUse.types();
         return !types.is(tested.name(), "java/lang/Throwable")
                 && (types.is(result, tested.name()) || types.is(tested.name(), result));
     }
 
     /** Returns whether a classifier overrides {@code classifyResult} in a way that may apply to the result type. */
     private boolean classifierInspects(Type classifier, String result) {
-        List<Located> found = subject.index()
+        List<Located> found = annotationUse.index()
                 .find(classifier.getInternalName())
-                .map(each -> new Hierarchy(each, subject.index()).methods("classifyResult"))
+                .map(each -> new Hierarchy(each, annotationUse.index()).methods("classifyResult"))
                 .orElse(List.of());
         String owner = found.isEmpty() ? "dev/reknit/Classifier" : found.get(0).owner();
         if (owner.equals("dev/reknit/runtime/classify/HttpFailures")) {
             return HttpMessages.typesWithStatus().stream()
-                    .anyMatch(each -> subject.types().is(result, each.replace('.', '/')));
+                    .anyMatch(each -> annotationUse.types().is(result, each.replace('.', '/')));
         }
         return !owner.equals("dev/reknit/Classifier");
     }
 
     /** A fallback is not journaled like an alternate, because it must still answer when the store has failed. */
     private void checkFallback(String name) {
-        for (Located each : subject.hierarchy().methods(name)) {
+        for (Located each : annotationUse.hierarchy().methods(name)) {
             if (writes.changesState(each.owner(), each.method())) {
                 problems.warning(
                         WeaveCode.WRITE_NOT_COVERED,
-                        subject,
+                        annotationUse,
                         "does not cover the fallback " + each.method().display()
                                 + ", whose changes a crash can lose after the call has returned; annotate it with @"
                                 + statePolicy.values().name() + ", or with @Checkpointed if that loss is acceptable");
@@ -231,18 +231,18 @@ final class StateGaps {
     }
 
     private void checkAlternate(String name) {
-        for (Located each : subject.hierarchy().methods(name)) {
+        for (Located each : annotationUse.hierarchy().methods(name)) {
             MethodModel alternate = each.method();
             if (!Arrays.equals(alternate.parameters(), methodPlan.method().parameters())) {
                 continue; // This is only an overload of the alternate.
             }
             String gap = describeGap(alternate);
             if (!gap.isEmpty() && writes.changesState(each.owner(), alternate)) {
-                problems.warning(WeaveCode.WRITE_NOT_COVERED, subject, gap);
+                problems.warning(WeaveCode.WRITE_NOT_COVERED, annotationUse, gap);
             } else if (commitsByItself(alternate) && rejectsResults()) {
                 problems.warning(
                         WeaveCode.FAILED_RESULT_COMMITTED,
-                        subject,
+                        annotationUse,
                         "does not roll back a rejected result of the alternate " + alternate.display()
                                 + ", which commits by its own annotation; put @Atomic on this method only, or set "
                                 + ROLL_BACK_FAILED_RESULT + " = false on the alternate if its changes must stay");
@@ -280,7 +280,7 @@ final class StateGaps {
     private String describeGap(MethodModel alternate) {
         String name = alternate.display();
         String annotation = statePolicy.values().name();
-        if (subject.index()
+        if (annotationUse.index()
                 .annotation(classPlan.type(), "Ldev/reknit/Replicated;")
                 .isPresent()) {
             return "does not cover the alternate " + name

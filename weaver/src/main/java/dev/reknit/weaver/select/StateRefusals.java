@@ -2,7 +2,7 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.ClassIndex;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class StateRefusals {
         Problems ofClass = new Problems();
         Applied first = plan.firstStatePolicy();
         if (first != null) {
-            Subject ofType = new Subject(plan.type(), null, null, first.values(), index);
+            AnnotationUse ofType = new AnnotationUse(plan.type(), null, null, first.values(), index);
             SharedServices.checkGiven(ofType, ofClass);
             if (plan.durable() != null) {
                 SharedServices.checkSavedMeters(ofType, ofClass);
@@ -45,10 +45,10 @@ public final class StateRefusals {
             Applied state = method.statePolicy();
             List<Problem> errors = new ArrayList<>();
             if (state != null) {
-                Subject subject = new Subject(plan.type(), method.method(), null, state.values(), index);
+                AnnotationUse annotationUse = new AnnotationUse(plan.type(), method.method(), null, state.values(), index);
                 Problems found = new Problems();
-                threads.checkLockingWriters(method.method(), subject, found);
-                new LoadedObjects(subject, writes, subtypes).check(method, found);
+                threads.checkLockingWriters(method.method(), annotationUse, found);
+                new LoadedObjects(annotationUse, writes, subtypes).check(method, found);
                 problems.addAll(found.all());
                 errors.addAll(ofClass.all());
                 errors.addAll(found.all());

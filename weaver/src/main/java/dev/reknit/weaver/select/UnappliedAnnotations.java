@@ -4,7 +4,7 @@ import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -51,7 +51,7 @@ final class UnappliedAnnotations {
         }
         Problems found = new Problems();
         found.warning(
-                WeaveCode.ANNOTATION_NOT_APPLIED, new Subject(type, null, null, policy, index), SKIPPED_AS_GENERATED);
+                WeaveCode.ANNOTATION_NOT_APPLIED, new AnnotationUse(type, null, null, policy, index), SKIPPED_AS_GENERATED);
         return found.all();
     }
 
@@ -98,16 +98,16 @@ final class UnappliedAnnotations {
      */
     List<Problem> ofLambda(ClassModel.Lambda lambda, Applied policy, String target) {
         Problems found = new Problems();
-        Subject subject = new Subject(type, null, null, policy.values(), index);
+        AnnotationUse annotationUse = new AnnotationUse(type, null, null, policy.values(), index);
         String interfaceName = lambda.type().replace('/', '.');
         if (policy.guard().isRecorded()) {
             found.error(
-                    subject,
+                    annotationUse,
                     "implements " + interfaceName
                             + " by a lambda or method reference, which has no stable name to record; write a class");
         } else {
             found.error(
-                    subject,
+                    annotationUse,
                     "cannot be applied: " + interfaceName + " asks for it, but is implemented by a reference to "
                             + target + ", which others may call as well; write a lambda that calls it");
         }
@@ -122,13 +122,13 @@ final class UnappliedAnnotations {
         List<Problem> problems = new ArrayList<>();
         for (Applied each : applied) {
             Problems found = new Problems();
-            Subject subject = new Subject(type, method, null, each.values(), index);
+            AnnotationUse annotationUse = new AnnotationUse(type, method, null, each.values(), index);
             boolean isOfDurableClass =
                     each.source() == Applied.Source.CLASS && each.guard().tier() == PolicyAnnotation.Tier.STATE;
             if (each.source() != Applied.Source.RULE && !isOfDurableClass) {
-                found.error(subject, reason);
+                found.error(annotationUse, reason);
             } else {
-                found.warning(WeaveCode.ANNOTATION_NOT_APPLIED, subject, "not applied: " + reason);
+                found.warning(WeaveCode.ANNOTATION_NOT_APPLIED, annotationUse, "not applied: " + reason);
             }
             for (Problem problem : found.all()) {
                 problems.add(each.withRule(problem));
@@ -151,7 +151,7 @@ final class UnappliedAnnotations {
             if (overridden != null) {
                 Problems found = new Problems();
                 found.error(
-                        new Subject(type, override, null, overridden.values(), index),
+                        new AnnotationUse(type, override, null, overridden.values(), index),
                         "not applied: it is on " + overridden.inheritedFrom()
                                 + ", which this overrides, so it does not cover the changes made here; annotate"
                                 + " this method, too, or give it @Checkpointed if that is intended");

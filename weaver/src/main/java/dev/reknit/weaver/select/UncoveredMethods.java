@@ -3,7 +3,7 @@ package dev.reknit.weaver.select;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
@@ -26,7 +26,7 @@ final class UncoveredMethods {
                 || type.methods().stream().noneMatch(each -> each.name().equals("<init>"))) {
             return List.of();
         }
-        Subject subject = new Subject(type, null, null, policy.values(), index);
+        AnnotationUse annotationUse = new AnnotationUse(type, null, null, policy.values(), index);
         List<String> inherited = InheritedChanges.uncovered(type, policy.guard().descriptor(), index);
         String listed = String.join(", ", inherited.subList(0, Math.min(inherited.size(), MAX_LISTED)))
                 + (inherited.size() > MAX_LISTED ? " and others" : "");
@@ -40,12 +40,12 @@ final class UncoveredMethods {
                     ? "; annotate the methods, or make the class abstract"
                     : "; override " + listed + ", or annotate the superclass";
             found.error(
-                    subject,
+                    annotationUse,
                     "covers no method, since a class's annotation skips inherited, static and private ones" + remedy);
         } else if (!inherited.isEmpty()) {
             found.warning(
                     WeaveCode.ANNOTATION_NOT_APPLIED,
-                    subject,
+                    annotationUse,
                     "does not cover the inherited " + listed + "; override those that need it, or move the annotation"
                             + " to the methods");
         }

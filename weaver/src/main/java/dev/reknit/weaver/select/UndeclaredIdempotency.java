@@ -3,7 +3,7 @@ package dev.reknit.weaver.select;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -74,15 +74,15 @@ final class UndeclaredIdempotency {
             return;
         }
         Applied recorded = step != null ? step : Objects.requireNonNull(plan.applied(PolicyAnnotation.WORKFLOW));
-        Subject subject = new Subject(type, plan.method(), null, recorded.values(), index);
+        AnnotationUse annotationUse = new AnnotationUse(type, plan.method(), null, recorded.values(), index);
         if (step != null) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "may repeat " + callee + ", which is not idempotent and may start on another thread, after a crash;"
                             + " add @Idempotent(false), or @Idempotent if executing the step twice is safe");
         } else {
             problems.error(
-                    subject,
+                    annotationUse,
                     "may repeat " + callee + ", which is not idempotent and may start on another thread, in a replay;"
                             + " call it in a @Step with @Idempotent(false)");
         }
@@ -107,7 +107,7 @@ final class UndeclaredIdempotency {
         }
         if (risk != null) {
             problems.error(
-                    new Subject(type, method, null, repeating.values(), index),
+                    new AnnotationUse(type, method, null, repeating.values(), index),
                     "may repeat " + risk + "; add @Idempotent" + IF_SAFE);
         }
     }
@@ -134,7 +134,7 @@ final class UndeclaredIdempotency {
         }
         if (firstRisk != null) {
             problems.error(
-                    new Subject(type, null, pool, redundant.values(), index),
+                    new AnnotationUse(type, null, pool, redundant.values(), index),
                     "may repeat " + firstRisk + ", in " + String.join(", ", undeclared)
                             + "; add @Idempotent to the field or to each such method" + IF_SAFE);
         }

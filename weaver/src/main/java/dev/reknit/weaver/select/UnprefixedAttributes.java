@@ -4,7 +4,7 @@ import dev.reknit.Retry;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -43,7 +43,7 @@ final class UnprefixedAttributes {
                 if (reported.add(attribute)) {
                     problems.warning(
                             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,
-                            new Subject(
+                            new AnnotationUse(
                                     type, method, null, new AnnotationValues(Retry.class, found.annotation()), index),
                             "takes no value from " + attribute + "; if it should, name that attribute " + needed);
                 }

@@ -4,7 +4,7 @@ import dev.reknit.Key;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -43,14 +43,14 @@ final class UnusedKeys {
                     && !method.has(Opcodes.ACC_ABSTRACT)
                     && isUnused(plan, method, configured, index)) {
                 AnnotationValues key = new AnnotationValues(Key.class, new AnnotationModel(Marks.KEY, Map.of()));
-                Subject subject = new Subject(type, method, null, key, index);
+                AnnotationUse annotationUse = new AnnotationUse(type, method, null, key, index);
                 // Spring has settings of its own. Without a limit or lock, a custom policy may use the key.
                 if (configured == Configured.UNKNOWN
-                        || subject.hasStarter()
+                        || annotationUse.hasStarter()
                         || scoped(plan, method).isEmpty()) {
-                    problems.warning(WeaveCode.ATTRIBUTE_INEFFECTIVE, subject, UNUSED);
+                    problems.warning(WeaveCode.ATTRIBUTE_INEFFECTIVE, annotationUse, UNUSED);
                 } else {
-                    problems.error(subject, UNUSED);
+                    problems.error(annotationUse, UNUSED);
                 }
             }
         }

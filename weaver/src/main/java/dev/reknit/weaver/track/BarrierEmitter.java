@@ -68,7 +68,7 @@ final class BarrierEmitter {
     /** Has the parameter in a local variable copied if it is known to be state. */
     void reportParameter(int local) {
         code.visitVarInsn(Opcodes.ALOAD, local);
-        call(Names.LOG, "meet", OBJECT);
+        call(Names.LOG, "copyArgument", OBJECT);
     }
 
     /** Has the parameter in a local variable copied, in case it turns out to be state. */
@@ -123,7 +123,7 @@ final class BarrierEmitter {
         code.visitInsn(hasHolder ? Opcodes.DUP_X1 : Opcodes.DUP);
         call(
                 isOfLibrary ? Names.LIBRARY_LOG : Names.LOG,
-                isOfLibrary ? "read" : "reach",
+                isOfLibrary ? "read" : "copyRead",
                 hasHolder ? OBJECT + OBJECT : OBJECT);
     }
 
@@ -198,7 +198,7 @@ final class BarrierEmitter {
             afterLoggedRead();
         } else {
             code.visitInsn(Opcodes.DUP);
-            call(Names.LOG, "reachElement", OBJECT);
+            call(Names.LOG, "copyReadElement", OBJECT);
         }
     }
 

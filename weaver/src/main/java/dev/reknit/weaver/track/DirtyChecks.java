@@ -8,7 +8,7 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Inserts a test of an object's mark after each write to one of its fields, so that the object's
- * {@link dev.reknit.runtime.state.Keeper} is notified of writes that no undo log records. The <i>mark</i> is a field of
+ * {@link dev.reknit.runtime.state.ChangeTracker} is notified of writes that no undo log records. The <i>mark</i> is a field of
  * each tracked object, and the <i>keeper</i> is the change tracker of the durable object that contains it. Which writes
  * go unrecorded depends on the kind of code:
  *

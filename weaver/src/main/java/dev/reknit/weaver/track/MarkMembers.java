@@ -139,7 +139,7 @@ final class MarkMembers {
         code.visitEnd();
     }
 
-    /** Generates {@code if (self.mark < 0) Keeper.written(self, known);}. */
+    /** Generates {@code if (self.mark < 0) ChangeTracker.written(self, known);}. */
     private void writeWrote(int access) {
         MethodVisitor code = beginMethod(access, Names.WROTE, "(L" + owner + ";Z)V");
         Label done = new Label();
@@ -166,7 +166,7 @@ final class MarkMembers {
         code.visitJumpInsn(Opcodes.IFNE, to);
     }
 
-    /** Generates {@code if (self.mark << 1 < 0) Keeper.handingOut(self, part);}. */
+    /** Generates {@code if (self.mark << 1 < 0) ChangeTracker.handingOut(self, part);}. */
     private void writeMet(int access) {
         MethodVisitor code = beginMethod(access, Names.MET, "(L" + owner + ";Ljava/lang/Object;)V");
         Label done = new Label();

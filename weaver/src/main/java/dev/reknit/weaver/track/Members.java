@@ -209,7 +209,7 @@ final class Members {
                 code.visitVarInsn(Opcodes.ALOAD, 0);
                 code.visitFieldInsn(Opcodes.GETFIELD, owner, each.name(), each.descriptor());
                 code.visitVarInsn(Opcodes.ALOAD, 1);
-                callStatic(code, Names.LOG, "reach", "(Ljava/lang/Object;" + Names.LOG_DESCRIPTOR + ")V");
+                callStatic(code, Names.LOG, "copyRead", "(Ljava/lang/Object;" + Names.LOG_DESCRIPTOR + ")V");
             }
         }
         if (tracked.trackedSuperclass() != null) {
@@ -285,7 +285,7 @@ final class Members {
         // Besides the fields, the entry has one reference, the object, and two numbers: its level and old stamp.
         code.visitLdcInsn(references + 1);
         code.visitLdcInsn(numbers + 2);
-        code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "begin", "(II)V", false);
+        code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "beginEntry", "(II)V", false);
         for (FieldModel each : tracked.logged()) {
             if (!each.isFinal()) {
                 logField(code, each);
@@ -295,7 +295,7 @@ final class Members {
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitLdcInsn(tracked.level());
         loadStamp(code);
-        code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "end", "(" + Names.TRACKED_DESCRIPTOR + "IJ)V", false);
+        code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "endEntry", "(" + Names.TRACKED_DESCRIPTOR + "IJ)V", false);
         code.visitLabel(saved);
         code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
         code.visitVarInsn(Opcodes.ALOAD, 0);

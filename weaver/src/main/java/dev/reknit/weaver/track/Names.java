@@ -3,13 +3,13 @@ package dev.reknit.weaver.track;
 import dev.reknit.FormerNames;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
-import dev.reknit.runtime.journal.commands.Recorded;
+import dev.reknit.runtime.journal.InputHooks;
 import dev.reknit.runtime.state.ArgumentParts;
 import dev.reknit.runtime.state.ArrayLog;
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.FieldWriters;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.LibraryLog;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.OpenFieldLog;
@@ -34,7 +34,7 @@ final class Names {
     static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
     static final String ARGUMENT_PARTS = Type.getInternalName(ArgumentParts.class);
     static final String TRANSIENT_LOG = Type.getInternalName(TransientLog.class);
-    static final String BIRTHS = Type.getInternalName(Births.class);
+    static final String BIRTHS = Type.getInternalName(NewObjects.class);
     static final String LIBRARY_LOG = Type.getInternalName(LibraryLog.class);
     static final String USE_LOG = Type.getInternalName(UseLog.class);
     static final String FIELD_WRITERS = Type.getInternalName(FieldWriters.class);
@@ -50,7 +50,7 @@ final class Names {
     static final String MARKED = Type.getInternalName(Marked.class);
     static final String MARKED_DESCRIPTOR = Type.getDescriptor(Marked.class);
     static final String MARKED_FACE = Type.getInternalName(dev.reknit.runtime.state.marked.bytebuddy.MockAccess.class);
-    static final String KEEPER = Type.getInternalName(Keeper.class);
+    static final String KEEPER = Type.getInternalName(ChangeTracker.class);
     static final String INSTANCE_LOCK_DESCRIPTOR = Type.getDescriptor(InstanceLock.class);
     static final String OBJECT = "java/lang/Object";
 
@@ -106,7 +106,7 @@ final class Names {
     static final String SAVEABLE_FACE = Type.getInternalName(dev.reknit.runtime.encoding.bytebuddy.MockAccess.class);
     static final String WRITER = Type.getInternalName(StateWriter.class);
     static final String READER = Type.getInternalName(StateReader.class);
-    static final String RECORDED = Type.getInternalName(Recorded.class);
+    static final String RECORDED = Type.getInternalName(InputHooks.class);
     static final String ORDER = Type.getInternalName(IterationOrder.class);
     static final String FORMER_NAMES = Type.getDescriptor(FormerNames.class);
     /** The constant of a durable class whose methods may write fields by reflection. */

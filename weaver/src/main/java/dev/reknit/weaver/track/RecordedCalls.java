@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Redirects calls for the time, random values, and the default locale or zone to
- * {@link dev.reknit.runtime.journal.commands.Recorded}, so that a replayed call gets the same values as the original. A static
+ * {@link dev.reknit.runtime.journal.commands.InputHooks}, so that a replayed call gets the same values as the original. A static
  * call is replaced by another static call, and a no-argument constructor by one that takes a seed or a time. Method
  * references are redirected in the same way.
  */

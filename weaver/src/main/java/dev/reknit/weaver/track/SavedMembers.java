@@ -2,7 +2,7 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.state.fields.PackageRule;
-import dev.reknit.weaver.check.state.GivenFields;
+import dev.reknit.weaver.check.state.InputDerivedFields;
 import dev.reknit.weaver.check.state.Initializer;
 import dev.reknit.weaver.check.state.TransientInitializers;
 import dev.reknit.weaver.check.state.TransientInitializers.SavedInitializers;
@@ -14,7 +14,7 @@ import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
-import dev.reknit.weaver.rewrite.Encoded;
+import dev.reknit.weaver.rewrite.EncodingCalls;
 import dev.reknit.weaver.rewrite.Limits;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +216,7 @@ final class SavedMembers {
         }
         addNames("initialized", names);
         if (!names.isEmpty()) {
-            names.removeAll(GivenFields.of(type, index).all());
+            names.removeAll(InputDerivedFields.of(type, index).all());
             addNames("computed", names);
         }
     }
@@ -244,7 +244,7 @@ final class SavedMembers {
             if (each.isFinal() == finals) {
                 code.visitVarInsn(Opcodes.ALOAD, 1);
                 loadField(code, each);
-                Encoded.of(each.descriptor()).put(code);
+                EncodingCalls.of(each.descriptor()).put(code);
             }
         }
         endMethod(code);
@@ -264,7 +264,7 @@ final class SavedMembers {
             if (each.isFinal() == finals) {
                 code.visitVarInsn(Opcodes.ALOAD, 0);
                 code.visitVarInsn(Opcodes.ALOAD, 1);
-                Encoded.of(each.descriptor()).take(code);
+                EncodingCalls.of(each.descriptor()).take(code);
                 code.visitFieldInsn(Opcodes.PUTFIELD, type.name(), each.name(), each.descriptor());
             }
         }
@@ -294,7 +294,7 @@ final class SavedMembers {
             loadField(code, field);
             code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.READER, "refill", "(Ljava/lang/Object;)V", false);
         } else {
-            Encoded.of(field.descriptor()).take(code);
+            EncodingCalls.of(field.descriptor()).take(code);
             code.visitInsn(of.getSize() == 2 ? Opcodes.POP2 : Opcodes.POP);
         }
     }

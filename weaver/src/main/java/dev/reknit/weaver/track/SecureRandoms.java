@@ -8,7 +8,7 @@ import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Passes each {@code SecureRandom} that code creates or reads from a field through
- * {@link dev.reknit.runtime.journal.commands.Recorded}. Replacing the generator, not its calls, also covers libraries that it is
+ * {@link dev.reknit.runtime.journal.commands.InputHooks}. Replacing the generator, not its calls, also covers libraries that it is
  * given to.
  */
 final class SecureRandoms extends MethodVisitor {

@@ -44,7 +44,7 @@ final class TouchRules {
             java/util/logging/ java/lang/System java/util/regex/ java/time/ java/util/concurrent/locks/
             java/util/Comparator java/lang/CharSequence java/util/Objects java/nio/file/
             kotlin/jvm/internal/ scala/runtime/ com/google/common/base/Preconditions org/springframework/util/Assert
-            dev/reknit/runtime/state/ dev/reknit/runtime/journal/commands/Recorded
+            dev/reknit/runtime/state/ dev/reknit/runtime/journal/commands/InputHooks
             dev/reknit/runtime/encoding/types/ConstructorValues
             """);
 

@@ -333,7 +333,7 @@ public final class TrackingDecisions {
 
     /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */
     public static List<StateField> describeStateWithoutTracking(ClassModel type, ClassIndex index) {
-        return new StateAccount(index, /* logsChanges= */ name -> false, /* checkpointed= */ true)
+        return new RollbackExplanation(index, /* logsChanges= */ name -> false, /* checkpointed= */ true)
                 .ofCopied(type, "tracking is switched off");
     }
 }

@@ -58,8 +58,8 @@ public final class TrackingRewriter extends ClassVisitor {
 
     /** Routes method references, and calls that return views of collections, through generated methods. */
     private final ReferenceBridges bridges;
-    /** The result of a dry run. It has a {@link Scan.Found} for each method that needs barriers. */
-    private final Scan scan;
+    /** The result of a dry run. It has a {@link BarrierScan.Found} for each method that needs barriers. */
+    private final BarrierScan scan;
 
     /** The creations of collections that stay untracked, because they are not for state fields. */
     private final PlainCreations plainCreations;
@@ -101,7 +101,7 @@ public final class TrackingRewriter extends ClassVisitor {
         this.escapes = new Escapes(type, nest, index);
         this.openFields = new OpenFields(type, nest, index);
         this.bridges = new ReferenceBridges(type, escapes.touches(), index);
-        this.scan = new Scan(type, nest, escapes, openFields, checkpointed);
+        this.scan = new BarrierScan(type, nest, escapes, openFields, checkpointed);
         this.plainCreations = PlainCreations.in(classFile, openFields);
         this.collectors = new CollectorSites(plainCreations);
         this.serialVersion = tracked == null && saved == null ? null : SerialVersion.toState(type, index);
@@ -135,7 +135,7 @@ public final class TrackingRewriter extends ClassVisitor {
     /** Returns the methods of a class that are too long for their use barriers. */
     public static List<MethodModel> withoutUseBarriers(
             byte[] classFile, ClassModel type, TrackedNest nest, ClassIndex index) {
-        Scan scan = new Scan(
+        BarrierScan scan = new BarrierScan(
                 type,
                 nest,
                 new Escapes(type, nest, index),
@@ -144,7 +144,7 @@ public final class TrackingRewriter extends ClassVisitor {
         OpenedClassReader.of(classFile).accept(scan, 0);
         return type.methods().stream()
                 .filter(each -> {
-                    Scan.Found found = scan.find(each.name(), each.descriptor());
+                    BarrierScan.Found found = scan.find(each.name(), each.descriptor());
                     return found != null && found.omitsUses();
                 })
                 .toList();
@@ -204,11 +204,11 @@ public final class TrackingRewriter extends ClassVisitor {
         MethodVisitor code = new Limits(super.visitMethod(access, name, descriptor, signature, exceptions));
         code = collectors.around(code, name + descriptor, /* inScopes= */ false);
         if (name.equals("<clinit>")) {
-            code = new InitializerApart(code, type.version());
+            code = new UnscopedInitializer(code, type.version());
         }
         code = withRecordedInputs(code, name, descriptor);
         code = withTrackedCreations(code, name, descriptor);
-        Scan.Found found = scan.find(name, descriptor);
+        BarrierScan.Found found = scan.find(name, descriptor);
         code = dirtyChecks(
                 code, isConstructor ? DirtyChecks.Code.CONSTRUCTOR : DirtyChecks.Code.OUTSIDE_OF_SCOPES, found);
         if (isConstructor) {
@@ -218,7 +218,7 @@ public final class TrackingRewriter extends ClassVisitor {
     }
 
     /** Puts the barriers of a constructor into its only body. {@code found} is null if it needs none. */
-    private MethodVisitor asConstructor(MethodVisitor next, int access, String descriptor, Scan.@Nullable Found found) {
+    private MethodVisitor asConstructor(MethodVisitor next, int access, String descriptor, BarrierScan.@Nullable Found found) {
         MethodVisitor code = next;
         if (found != null) {
             Barriers.Body body = new Barriers.Body(
@@ -235,7 +235,7 @@ public final class TrackingRewriter extends ClassVisitor {
     }
 
     /** Makes a method select its body with barriers, which takes the undo log as an additional parameter. */
-    private MethodVisitor withPrologue(MethodVisitor next, String name, String descriptor, Scan.Found found) {
+    private MethodVisitor withPrologue(MethodVisitor next, String name, String descriptor, BarrierScan.Found found) {
         int slotsWithReceiver = StackEffects.argumentSlots(descriptor) + 1;
         if (slotsWithReceiver >= MAX_ARGUMENTS) {
             throw ClassFileException.tooLarge(name + " has no room for another parameter");
@@ -265,7 +265,7 @@ public final class TrackingRewriter extends ClassVisitor {
                 .markedBy(index.weavesLibrary() ? Names.LIBRARY_LOG : null);
     }
 
-    private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {
+    private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, BarrierScan.@Nullable Found found) {
         boolean writesArrays = found != null && found.writesArrays();
         boolean letsArraysOut = found != null && found.letsArraysOut();
         // Within scopes, the method's own array writes are logged, but not those of the code that it passes arrays to.
@@ -357,7 +357,7 @@ public final class TrackingRewriter extends ClassVisitor {
                 String descriptor,
                 @Nullable String signature,
                 String @Nullable [] exceptions) {
-            Scan.Found found = scan.find(name, descriptor);
+            BarrierScan.Found found = scan.find(name, descriptor);
             if (found == null || name.equals("<init>")) {
                 return null;
             }

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.durable;
 
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.track.Survey;
@@ -47,9 +47,9 @@ final class DurableLoader extends ClassLoader {
             boolean own = (name.equals(root) || name.startsWith(root + "$")) && !name.endsWith("$Book");
             if (loaded == null && own) {
                 byte[] classFile = index.read(name.replace('.', '/'));
-                Weaving weaving = weaver.weave(classFile, index);
-                reports.put(name, weaving.report());
-                byte[] woven = weaving.classFile() == null ? classFile : afterwards.apply(weaving.classFile());
+                WeaveResult weaveResult = weaver.weave(classFile, index);
+                reports.put(name, weaveResult.report());
+                byte[] woven = weaveResult.classFile() == null ? classFile : afterwards.apply(weaveResult.classFile());
                 return defineClass(name, woven, 0, woven.length);
             }
             return loaded == null ? super.loadClass(name, resolve) : loaded;

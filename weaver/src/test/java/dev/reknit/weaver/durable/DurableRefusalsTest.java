@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.report.ClassReport.Guarded;
@@ -85,8 +85,8 @@ class DurableRefusalsTest {
         return INDEX.read(type.getName().replace('.', '/'));
     }
 
-    private static List<String> errors(Weaving weaving) {
-        return weaving.report().problems().stream()
+    private static List<String> errors(WeaveResult weaveResult) {
+        return weaveResult.report().problems().stream()
                 .filter(each -> each.severity() == Problem.Severity.ERROR)
                 .map(each -> each.line().substring(each.line().indexOf(": ") + 2))
                 .toList();
@@ -94,25 +94,25 @@ class DurableRefusalsTest {
 
     @Test
     void withoutTracking_nothingCanBeSaved() {
-        Weaving weaving = Weaver.standard().weave(bytes(Ledger.class), INDEX);
+        WeaveResult weaveResult = Weaver.standard().weave(bytes(Ledger.class), INDEX);
 
-        assertThat(errors(weaving))
+        assertThat(errors(weaveResult))
                 .containsExactly(
                         "@Checkpointed: objects of the class cannot be saved, because tracking is switched off,"
                                 + " and saving depends on it; switch it on");
-        assertThat(weaving.report().guards()).extracting(Guarded::member).containsExactly("own()");
-        assertThat(weaving.report().durable()).isNull();
+        assertThat(weaveResult.report().guards()).extracting(Guarded::member).containsExactly("own()");
+        assertThat(weaveResult.report().durable()).isNull();
     }
 
     @Test
     void loadedClass_cannotGetTheMembers() {
-        Weaving weaving = Weaver.standard().weaveLoaded(bytes(Ledger.class), INDEX);
+        WeaveResult weaveResult = Weaver.standard().weaveLoaded(bytes(Ledger.class), INDEX);
 
-        assertThat(errors(weaving))
+        assertThat(errors(weaveResult))
                 .containsExactly(
                         "@Checkpointed: not possible in a loaded class: its objects would need members that it does not"
                                 + " have; start the program with -javaagent, before other agents, or weave it at build time");
-        assertThat(weaving.report().guards()).extracting(Guarded::member).containsExactly("own()");
+        assertThat(weaveResult.report().guards()).extracting(Guarded::member).containsExactly("own()");
     }
 
     @Test
@@ -152,7 +152,7 @@ class DurableRefusalsTest {
      * Weaves a class as a build would, after a survey of the classes in {@code seen}. The map {@code folder} has the
      * class files that an earlier build has woven.
      */
-    private static Weaving weave(Class<?> type, Map<String, byte[]> folder, Class<?>... seen) {
+    private static WeaveResult weave(Class<?> type, Map<String, byte[]> folder, Class<?>... seen) {
         ClassIndex index = new ClassIndex(name -> folder.containsKey(name) ? folder.get(name) : INDEX.read(name));
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));
         Survey survey = weaver.survey(index);
@@ -166,11 +166,11 @@ class DurableRefusalsTest {
     @Test
     void subclassAddedAfterWeaving_isAnError() {
         Map<String, byte[]> folder = new HashMap<>();
-        Weaving first = weave(Books.OrderBook.class, folder, Books.OrderBook.class, Books.Order.class);
+        WeaveResult first = weave(Books.OrderBook.class, folder, Books.OrderBook.class, Books.Order.class);
         assertThat(errors(first)).isEmpty();
         folder.put(Books.OrderBook.class.getName().replace('.', '/'), first.classFile());
 
-        Weaving second =
+        WeaveResult second =
                 weave(Books.OrderBook.class, folder, Books.OrderBook.class, Books.Order.class, LateOrder.class);
 
         assertThat(second.alreadyWoven()).isTrue();
@@ -233,7 +233,7 @@ class DurableRefusalsTest {
     @Test
     void partThatWasWovenAsNotSaved_isReported() {
         Map<String, byte[]> folder = new HashMap<>();
-        Weaving alone = weave(Separate.Part.class, folder);
+        WeaveResult alone = weave(Separate.Part.class, folder);
         assertThat(alone.classFile()).isNotNull();
         folder.put(Separate.Part.class.getName().replace('.', '/'), alone.classFile());
 

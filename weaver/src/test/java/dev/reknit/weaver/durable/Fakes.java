@@ -54,7 +54,7 @@ public final class Fakes {
                         return switch (name) {
                             case "dev/reknit/runtime/journal/commands/JournalGate" -> of("Gate");
                             case "dev/reknit/runtime/journal/commands/JournalGate$JournaledCall" -> of("Call");
-                            case "dev/reknit/runtime/journal/commands/Recorded" -> of("Recorded");
+                            case "dev/reknit/runtime/journal/commands/InputHooks" -> of("Recorded");
                             case "dev/reknit/runtime/durable/DurableGate" -> of("Durable");
                             case "dev/reknit/runtime/encoding/types/Saveable",
                                     "dev/reknit/runtime/encoding/bytebuddy/MockAccess" -> of("Saved");

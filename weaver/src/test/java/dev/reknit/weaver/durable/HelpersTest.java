@@ -3,7 +3,7 @@ package dev.reknit.weaver.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.RawClassFile;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class HelpersTest {
     private static final String DIARY = "dev/reknit/weaver/durable/Diary";
     private static final String DATES = "dev/reknit/weaver/durable/Dates";
-    private static final String RECORDED = "dev/reknit/runtime/journal/commands/Recorded";
+    private static final String RECORDED = "dev/reknit/runtime/journal/commands/InputHooks";
 
     private final ClassIndex index = ClassIndex.of(HelpersTest.class.getClassLoader());
     private final Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));
@@ -81,8 +81,8 @@ class HelpersTest {
                 .toList();
     }
 
-    private static boolean asksJournal(Weaving weaving) {
-        return new RawClassFile(Objects.requireNonNull(weaving.classFile())).hasTextBeginning(RECORDED);
+    private static boolean asksJournal(WeaveResult weaveResult) {
+        return new RawClassFile(Objects.requireNonNull(weaveResult.classFile())).hasTextBeginning(RECORDED);
     }
 
     private byte[] bytes(String name) {

@@ -13,7 +13,7 @@ import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.lang.reflect.InvocationTargetException;
@@ -83,7 +83,7 @@ class RefusedChangesTest {
         }
     }
 
-    private static Object made(Weaving weaving, Class<?> type) throws Exception {
+    private static Object made(WeaveResult weaveResult, Class<?> type) throws Exception {
         ClassLoader loader = new ClassLoader(type.getClassLoader()) {
             @Override
             protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
@@ -91,7 +91,7 @@ class RefusedChangesTest {
                     return super.loadClass(name, resolve);
                 }
                 Class<?> known = findLoadedClass(name);
-                byte[] woven = weaving.classFile();
+                byte[] woven = weaveResult.classFile();
                 return known == null ? defineClass(name, woven, 0, woven.length) : known;
             }
         };
@@ -129,9 +129,9 @@ class RefusedChangesTest {
     @Test
     void journaledMethodWithAConflictingPolicy_throws() throws Throwable {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
-        Weaving weaving = weaver.weave(bytes(Hasty.class), INDEX);
-        assertThat(weaving.report().problems()).isNotEmpty();
-        Object hasty = made(weaving, Hasty.class);
+        WeaveResult weaveResult = weaver.weave(bytes(Hasty.class), INDEX);
+        assertThat(weaveResult.report().problems()).isNotEmpty();
+        Object hasty = made(weaveResult, Hasty.class);
         assertThatThrownBy(() -> call(hasty, "book"))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageStartingWith(
@@ -165,8 +165,8 @@ class RefusedChangesTest {
     void nestedDurableClassOfTheClassWithMain_isWovenWithIt() {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
 
-        Weaving program = weaver.weave(bytes(Program.class), INDEX);
-        Weaving account = weaver.weave(bytes(Program.Account.class), INDEX);
+        WeaveResult program = weaver.weave(bytes(Program.class), INDEX);
+        WeaveResult account = weaver.weave(bytes(Program.Account.class), INDEX);
 
         assertThat(program.report().problems()).isEmpty();
         assertThat(account.report().problems()).isEmpty();

@@ -2,7 +2,7 @@ package dev.reknit.weaver.fuzz;
 
 import dev.reknit.weaver.LoaderRewriter;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.rules.RuleBook;
 import dev.reknit.weaver.rules.RuleFile;
@@ -55,9 +55,9 @@ interface Engine {
         if (!weaver.mayConcern(classFile, index::passesOnAnnotations)) {
             return null;
         }
-        Weaving weaving = loaded ? weaver.weaveLoaded(classFile, index) : weaver.weave(classFile, index);
-        weaving.report().problems().forEach(each -> each.line());
-        return weaving.classFile();
+        WeaveResult weaveResult = loaded ? weaver.weaveLoaded(classFile, index) : weaver.weave(classFile, index);
+        weaveResult.report().problems().forEach(each -> each.line());
+        return weaveResult.classFile();
     }
 
     /** An engine with its name. */

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.jars;
 
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
@@ -154,9 +154,9 @@ final class WholeJar {
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
             byte[] classFile = read(name);
-            Weaving weaving = form.loaded ? weaver.weaveLoaded(classFile, index) : weaver.weave(classFile, index);
-            count(weaving);
-            byte[] bytes = weaving.classFile() == null ? classFile : weaving.classFile();
+            WeaveResult weaveResult = form.loaded ? weaver.weaveLoaded(classFile, index) : weaver.weave(classFile, index);
+            count(weaveResult);
+            byte[] bytes = weaveResult.classFile() == null ? classFile : weaveResult.classFile();
             return defineClass(name, bytes, 0, bytes.length);
         }
 
@@ -172,12 +172,12 @@ final class WholeJar {
         }
     }
 
-    private void count(Weaving weaving) {
-        if (weaving.classFile() != null) {
+    private void count(WeaveResult weaveResult) {
+        if (weaveResult.classFile() != null) {
             wovenClasses++;
-            wovenMethods += weaving.report().guards().size();
+            wovenMethods += weaveResult.report().guards().size();
         }
-        for (Problem each : weaving.report().problems()) {
+        for (Problem each : weaveResult.report().problems()) {
             refusals.merge(each.attribute() + ": " + reason(each.message()), 1, Integer::sum);
         }
     }

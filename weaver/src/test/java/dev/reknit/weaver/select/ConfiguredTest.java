@@ -13,7 +13,7 @@ import dev.reknit.Retry;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import java.io.IOException;
@@ -202,7 +202,7 @@ class ConfiguredTest {
                 .toList();
     }
 
-    private static Weaving weave(Class<?> type, String... lines) throws IOException {
+    private static WeaveResult weave(Class<?> type, String... lines) throws IOException {
         ClassLoader loader = ConfiguredTest.class.getClassLoader();
         try (InputStream in = loader.getResourceAsStream(type.getName().replace('.', '/') + ".class")) {
             return Weaver.standard()

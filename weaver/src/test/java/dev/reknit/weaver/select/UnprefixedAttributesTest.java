@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
@@ -82,7 +82,7 @@ class UnprefixedAttributesTest {
 
     private static Retry retryOf(Class<?> type) throws NoSuchMethodException {
         return Objects.requireNonNull(
-                Declared.of(type.getDeclaredMethod("call")).annotation(Retry.class));
+                AnnotationLookup.of(type.getDeclaredMethod("call")).annotation(Retry.class));
     }
 
     private static List<Problem> problems(Class<?> type) {

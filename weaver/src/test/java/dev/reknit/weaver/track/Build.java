@@ -1,7 +1,7 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.report.ClassReport;
 import java.io.ByteArrayOutputStream;
@@ -110,9 +110,9 @@ final class Build {
         for (String each : names) {
             byte[] classFile = classes.get(each);
             if (weaver.mayConcern(classFile, index::passesOnAnnotations) || !weaver.letPass(each)) {
-                Weaving weaving = weaver.weave(classFile, index);
-                reports.put(each, weaving.report());
-                woven.put(each, weaving.classFile() == null ? classFile : weaving.classFile());
+                WeaveResult weaveResult = weaver.weave(classFile, index);
+                reports.put(each, weaveResult.report());
+                woven.put(each, weaveResult.classFile() == null ? classFile : weaveResult.classFile());
             }
         }
         classes.putAll(woven);

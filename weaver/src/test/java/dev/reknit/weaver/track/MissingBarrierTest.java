@@ -43,14 +43,14 @@ class MissingBarrierTest {
                 "BASTORE",
                 "CASTORE",
                 "SASTORE",
-                "reach",
-                "reachElement",
+                "copyRead",
+                "copyReadElement",
                 "all",
                 "arraycopy",
                 "constructor: touch",
                 "constructor: write",
-                "constructor: reach",
-                "constructor: reachElement",
+                "constructor: copyRead",
+                "constructor: copyReadElement",
                 "constructor: all",
                 "constructor: arraycopy"
             })
@@ -132,7 +132,7 @@ class MissingBarrierTest {
             boolean isBarrier = opcode == Opcodes.INVOKESTATIC
                     && (name.equals(Names.TOUCH)
                             || in.equals(Names.ARRAYS)
-                            || (in.equals(Names.LOG) && name.startsWith("reach")));
+                            || (in.equals(Names.LOG) && name.startsWith("copyRead")));
             if (isBarrier) {
                 owner = in;
                 barrier = name.equals(Names.TOUCH) ? "touch" : name;

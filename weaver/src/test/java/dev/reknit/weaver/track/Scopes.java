@@ -37,9 +37,9 @@ final class Scopes {
     static int logged(Object self, Body body) throws Throwable {
         Scope scope = GATE.open(self, null);
         try {
-            int before = scope.log().mark();
+            int before = scope.log().endPosition();
             body.run();
-            return scope.log().mark() - before;
+            return scope.log().endPosition() - before;
         } finally {
             scope.succeeded();
         }

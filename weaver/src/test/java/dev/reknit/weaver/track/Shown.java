@@ -2,7 +2,7 @@ package dev.reknit.weaver.track;
 
 import com.acme.Shop;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModelReader;
 import java.util.LinkedHashSet;
@@ -23,7 +23,7 @@ final class Shown {
     }
 
     /** Shows a class to the weaver, as the agent does when it is loaded. */
-    Weaving show(String name) {
+    WeaveResult show(String name) {
         byte[] classFile = file(name);
         return weaver.mayConcern(classFile, INDEX::passesOnAnnotations) || !weaver.letPass("com/acme/" + name)
                 ? weaver.weave(classFile, INDEX)

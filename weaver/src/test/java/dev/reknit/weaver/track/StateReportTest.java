@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Shop;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.report.StateField;
 import java.util.List;
@@ -22,7 +22,7 @@ class StateReportTest {
         return Shown.file(name);
     }
 
-    private Weaving show(String name) {
+    private WeaveResult show(String name) {
         return shown.show(name);
     }
 
@@ -56,8 +56,8 @@ class StateReportTest {
 
     @Test
     void reportOfAWovenClass_isTheSame() {
-        Weaving woven = show("Order");
-        Weaving again = new Shown().weaver.weave(Objects.requireNonNull(woven.classFile()), INDEX);
+        WeaveResult woven = show("Order");
+        WeaveResult again = new Shown().weaver.weave(Objects.requireNonNull(woven.classFile()), INDEX);
         assertThat(again.alreadyWoven()).isTrue();
         assertThat(again.report().state()).isEqualTo(woven.report().state());
     }

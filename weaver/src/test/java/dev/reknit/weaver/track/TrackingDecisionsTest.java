@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Shop;
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
@@ -35,7 +35,7 @@ class TrackingDecisionsTest {
         return Shown.file(name);
     }
 
-    private Weaving show(String name) {
+    private WeaveResult show(String name) {
         return shown.show(name);
     }
 

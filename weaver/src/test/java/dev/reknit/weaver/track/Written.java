@@ -1,6 +1,6 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Watches all objects of a state. Finds the written ones by comparing their fields, and collects the reported ones. */
-final class Written extends Keeper {
+final class Written extends ChangeTracker {
     private final Set<Object> reported = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Object> met = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Marked, List<Object>> before = new IdentityHashMap<>();
@@ -40,7 +40,7 @@ final class Written extends Keeper {
     }
 
     @Override
-    protected void told(Marked object) {
+    protected void notified(Marked object) {
         reported.add(object);
     }
 

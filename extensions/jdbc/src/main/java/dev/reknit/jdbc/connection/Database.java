@@ -2,7 +2,7 @@ package dev.reknit.jdbc.connection;
 
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.JdbcSettings;
-import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.Environment;
@@ -335,7 +335,7 @@ public final class Database implements AutoCloseable {
             boolean checksItself = mode == Mode.QUERY && server.dialect == Dialect.POSTGRESQL;
             Connection connection = session.begin(left, server.needsPrimary && mode != Mode.CONNECT && !checksItself);
             if (server.place == null) {
-                server.place = Places.of(
+                server.place = DatabaseNames.of(
                         Objects.requireNonNullElse(connection.getMetaData().getURL(), toString()));
             }
             T result = mode == Mode.TRANSACTION

@@ -1,6 +1,6 @@
 package dev.reknit.jdbc.connection;
 
-import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.runtime.internal.Redaction;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -45,7 +45,7 @@ public final class DriverConnector {
     }
 
     public String place() {
-        return Places.of(url);
+        return DatabaseNames.of(url);
     }
 
     public Connection connect() throws SQLException {

@@ -1,6 +1,6 @@
 package dev.reknit.jdbc.connection;
 
-import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import java.sql.Driver;
 import java.sql.SQLException;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Drivers {
      */
     private static @Nullable String flaw(String url) {
         boolean postgres = url.startsWith("jdbc:postgresql:");
-        if ((postgres || url.startsWith("jdbc:mariadb:")) && Places.of(url).contains("***@")) {
+        if ((postgres || url.startsWith("jdbc:mariadb:")) && DatabaseNames.of(url).contains("***@")) {
             return "the driver does not accept a login before the host; set user and password separately";
         }
         return postgres && url.matches("(?s).*%(?!\\p{XDigit}{2}).*") ? "write a percent sign in the url as %25" : null;
@@ -42,7 +42,7 @@ public final class Drivers {
     private static boolean accepts(Driver driver, String url) {
         try {
             // PostgreSQL's driver logs an invalid URL in full.
-            return driver.acceptsURL(url.startsWith("jdbc:postgresql:") ? Places.of(url) : url);
+            return driver.acceptsURL(url.startsWith("jdbc:postgresql:") ? DatabaseNames.of(url) : url);
         } catch (SQLException e) {
             return false;
         }
@@ -58,7 +58,7 @@ public final class Drivers {
                 there.stream().map(each -> each.getClass().getName()).toList();
         String found = names.isEmpty() ? "there is none" : "there are " + String.join(", ", names);
         String wanted =
-                name.isEmpty() ? "no driver on the class path is for " + Places.of(url) : "there is no such driver";
+                name.isEmpty() ? "no driver on the class path is for " + DatabaseNames.of(url) : "there is no such driver";
         String remedy = url.startsWith("jdbc:postgresql:")
                 ? "; add org.postgresql:postgresql to the dependencies"
                 : "; add the driver of the database to the dependencies";

@@ -1,8 +1,8 @@
 package dev.reknit.jdbc.connection;
 
 import dev.reknit.jdbc.sql.Durations;
-import dev.reknit.jdbc.sql.Places;
-import dev.reknit.runtime.Parts;
+import dev.reknit.jdbc.sql.DatabaseNames;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.store.StoreException;
 import java.sql.Driver;
 import java.util.List;
@@ -34,11 +34,11 @@ public final class StoreUrl {
     }
 
     private Driver driver() {
-        List<Driver> drivers = Parts.of(Driver.class, StoreUrl.class.getClassLoader());
+        List<Driver> drivers = Services.of(Driver.class, StoreUrl.class.getClassLoader());
         Driver driver = Drivers.find(drivers, url, "");
         if (driver == null) {
             throw new StoreException(
-                    "Cannot connect to " + Places.of(url) + ": " + Drivers.missing(drivers, url, ""), null);
+                    "Cannot connect to " + DatabaseNames.of(url) + ": " + Drivers.missing(drivers, url, ""), null);
         }
         return driver;
     }

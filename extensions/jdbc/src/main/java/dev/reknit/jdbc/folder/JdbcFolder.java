@@ -37,7 +37,7 @@ public final class JdbcFolder implements RemoteFolder {
     private final HeldLease lease;
     private final Pieces pieces;
     private final Map<String, JdbcFile> files = new ConcurrentSkipListMap<>();
-    private final CarriedTails carriedTails = new CarriedTails(this);
+    private final PiggybackedTails piggybackedTails = new PiggybackedTails(this);
     private long lastFile;
 
     /** The number of the last piece. Piece numbers keep increasing from one lease holder to the next. */
@@ -139,8 +139,8 @@ public final class JdbcFolder implements RemoteFolder {
         }
     }
 
-    CarriedTails carriedTails() {
-        return carriedTails;
+    PiggybackedTails piggybackedTails() {
+        return piggybackedTails;
     }
 
     /** Returns the key for a new piece, without waiting for a running write; null if the file is gone. */

@@ -1,6 +1,6 @@
 package dev.reknit.jdbc.shared;
 
-import dev.reknit.jdbc.sql.Rider;
+import dev.reknit.jdbc.sql.PiggybackedQuery;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.OuterTransaction;
@@ -36,11 +36,11 @@ public interface ApplicationTransactions {
 
         /** Returns a query of the transaction to send with the next locking statement, if it has one. */
         @Nullable
-        Rider withLock();
+        PiggybackedQuery withLock();
 
         /** Returns a query of the transaction to send with the store's writes, if it has one. */
         @Nullable
-        Rider withWrites();
+        PiggybackedQuery withWrites();
 
         /** Counts the transaction as a writer. */
         void willWrite() throws SQLException;

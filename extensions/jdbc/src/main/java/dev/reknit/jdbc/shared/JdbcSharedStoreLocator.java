@@ -7,7 +7,7 @@ import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.folder.SharedMarker;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.lease.ProcessLease;
-import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreException;
@@ -127,6 +127,6 @@ public final class JdbcSharedStoreLocator implements SharedStoreLocator {
 
     private static StoreException failed(String place, Exception cause) {
         return new StoreException(
-                "Cannot read the store in " + Places.of(place) + ": " + cause.getMessage() + ".", cause);
+                "Cannot read the store in " + DatabaseNames.of(place) + ": " + cause.getMessage() + ".", cause);
     }
 }

@@ -9,7 +9,7 @@ import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.PreparedTransactions;
-import dev.reknit.jdbc.sql.Rider;
+import dev.reknit.jdbc.sql.PiggybackedQuery;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.jdbc.sql.SqlTexts;
@@ -236,7 +236,7 @@ final class RowLocks implements AutoCloseable {
         return SqlTexts.joined(all);
     }
 
-    private static Object[] parameters(Wait wait, @Nullable Rider rider) {
+    private static Object[] parameters(Wait wait, @Nullable PiggybackedQuery piggybackedQuery) {
         List<byte[]> names = new ArrayList<>(wait.rows.size());
         for (Wanted each : wait.rows) {
             names.add(each.name.bytes());
@@ -254,19 +254,19 @@ final class RowLocks implements AutoCloseable {
                 all.addAll(each.changes.parameters());
             }
         }
-        if (rider != null) {
-            all.addAll(rider.parameters());
+        if (piggybackedQuery != null) {
+            all.addAll(piggybackedQuery.parameters());
         }
         return all.toArray();
     }
 
-    private List<Locked> select(Connection connection, String sql, Wait wait, long waitMillis, @Nullable Rider rider)
+    private List<Locked> select(Connection connection, String sql, Wait wait, long waitMillis, @Nullable PiggybackedQuery piggybackedQuery)
             throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(rider == null ? sql : rider.after(sql))) {
+        try (PreparedStatement select = connection.prepareStatement(piggybackedQuery == null ? sql : piggybackedQuery.after(sql))) {
             if (database.dialect() != Dialect.H2) {
                 select.setQueryTimeout((int) Math.min(Integer.MAX_VALUE / 1_000, (waitMillis + 999) / 1_000));
             }
-            Sql.bind(select, parameters(wait, rider));
+            Sql.bind(select, parameters(wait, piggybackedQuery));
             long began = System.nanoTime();
             if (!select.execute()) {
                 select.getMoreResults();
@@ -291,8 +291,8 @@ final class RowLocks implements AutoCloseable {
                     read(select, each.changes);
                 }
             }
-            if (rider != null) {
-                rider.read(select);
+            if (piggybackedQuery != null) {
+                piggybackedQuery.read(select);
             }
             return locked;
         }

@@ -17,11 +17,11 @@ public final class Batch implements Updates {
     private final List<String> statements = new ArrayList<>();
     private final List<List<Object>> parameters = new ArrayList<>();
 
-    private @Nullable Rider rider;
+    private @Nullable PiggybackedQuery piggybackedQuery;
 
     /** Sets a query that follows the last statement. It is dropped if there is no statement. */
-    public Batch with(@Nullable Rider query) {
-        rider = query;
+    public Batch with(@Nullable PiggybackedQuery query) {
+        piggybackedQuery = query;
         return this;
     }
 
@@ -41,7 +41,7 @@ public final class Batch implements Updates {
         int step = dialect == Dialect.POSTGRESQL ? MAX_PER_ROUND_TRIP : 1;
         for (int from = 0; from < counts.length; from += step) {
             int to = Math.min(counts.length, from + step);
-            Rider last = to == counts.length ? rider : null;
+            PiggybackedQuery last = to == counts.length ? piggybackedQuery : null;
             String sql = rewrite.apply(SqlTexts.joined(statements.subList(from, to)));
             List<Object> values = new ArrayList<>();
             parameters.subList(from, to).forEach(values::addAll);

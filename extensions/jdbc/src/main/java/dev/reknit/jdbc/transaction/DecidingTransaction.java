@@ -11,7 +11,7 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.atomic.PendingUnit;
+import dev.reknit.runtime.atomic.PendingTransaction;
 import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.durable.shared.RowParticipant;
 import dev.reknit.runtime.internal.SqlCondition;
@@ -72,7 +72,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
      * belongs to the atomic method.
      */
     @Nullable
-    PendingUnit pending;
+    PendingTransaction pending;
 
     private State state = State.OPEN;
     private LastUse lastUse = LastUse.OTHER;
@@ -217,7 +217,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     }
 
     @Override
-    public void attach(PendingUnit to) {
+    public void attach(PendingTransaction to) {
         pending = to;
         group.forEach(each -> each.unit = to.unit());
         if (!to.unit().isCalling() && group.size() == 1) {
@@ -555,7 +555,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
             }
         } else if (decision != null) {
             try {
-                return !source.isKept(name(), of.id());
+                return !source.isCommitted(name(), of.id());
             } catch (StoreException unreachable) {
                 failure.addSuppressed(unreachable);
                 remedy =

@@ -1,6 +1,6 @@
 package dev.reknit.jdbc.transaction;
 
-import dev.reknit.jdbc.folder.CarriedTails;
+import dev.reknit.jdbc.folder.PiggybackedTails;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -43,11 +43,11 @@ final class Decision {
      */
     DecisionTable.Inserted write(Connection connection) throws SQLException {
         LogParticipant first = null;
-        CarriedTails.Insert firstTail = null;
+        PiggybackedTails.Insert firstTail = null;
         for (Participant each : others) {
             if (each instanceof LogParticipant log) {
-                CarriedTails.Insert tail = table.dialect() == Dialect.POSTGRESQL
-                        ? CarriedTails.insert(connection, table, table.schema(), log)
+                PiggybackedTails.Insert tail = table.dialect() == Dialect.POSTGRESQL
+                        ? PiggybackedTails.insert(connection, table, table.schema(), log)
                         : null;
                 if (tail == null) {
                     // Start the store's write now, so that it overlaps with the insert of the row.
@@ -72,7 +72,7 @@ final class Decision {
         return inserted;
     }
 
-    private void carry(LogParticipant log, CarriedTails.Insert tail) {
+    private void carry(LogParticipant log, PiggybackedTails.Insert tail) {
         log.commitsWithDecision();
         afterCommit.add(tail.committed());
     }

@@ -1,10 +1,10 @@
 package dev.reknit.jdbc.transaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.jdbc.folder.CarriedTails;
+import dev.reknit.jdbc.folder.PiggybackedTails;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.MySqlSql;
-import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.PreparedTransactions;
 import dev.reknit.jdbc.sql.Sql;
@@ -66,7 +66,7 @@ public final class DecisionTable {
 
     private DecisionTable(Connection connection, String table, String identity) throws SQLException {
         this.dialect = Dialect.of(connection);
-        this.place = Places.of(String.valueOf(connection.getMetaData().getURL()));
+        this.place = DatabaseNames.of(String.valueOf(connection.getMetaData().getURL()));
         this.identity = identity;
         this.name = Deciders.PREFIX + place + " " + identity;
         this.table = table;
@@ -171,7 +171,7 @@ public final class DecisionTable {
     record Inserted(String server, boolean hasTail, String counter) {}
 
     /** Inserts the row of a unit, and in the same round trip the tail of a store's log. */
-    Inserted insert(Connection connection, UUID unit, int stores, String method, CarriedTails.@Nullable Insert tail)
+    Inserted insert(Connection connection, UUID unit, int stores, String method, PiggybackedTails.@Nullable Insert tail)
             throws SQLException {
         Object[] row = {unit.toString(), stores, method, System.currentTimeMillis()};
         if (tail != null) {

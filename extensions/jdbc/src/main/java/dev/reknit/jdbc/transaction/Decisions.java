@@ -72,7 +72,7 @@ public record Decisions(Database database, DecisionTable table) implements Decid
     }
 
     @Override
-    public boolean isKept(UUID unit) {
+    public boolean isCommitted(UUID unit) {
         AtomicReference<List<String>> prepared = new AtomicReference<>(List.of());
         try {
             return database.execute((connection, again) -> {

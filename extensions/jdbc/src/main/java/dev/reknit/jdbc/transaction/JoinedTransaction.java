@@ -7,7 +7,7 @@ import dev.reknit.jdbc.sql.MySqlSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.atomic.PendingUnit;
+import dev.reknit.runtime.atomic.PendingTransaction;
 import dev.reknit.runtime.state.HeldLocks;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -143,7 +143,7 @@ public final class JoinedTransaction extends DecidingTransaction {
 
     /** Lets the first transaction that writes end the unit. This one has only read, and continues by itself. */
     void handOver(JoinedTransaction writer) throws SQLException {
-        PendingUnit ending = Objects.requireNonNull(pending);
+        PendingTransaction ending = Objects.requireNonNull(pending);
         savepoints.clear();
         writer.join(ending.unit());
         writer.attach(ending);
@@ -240,7 +240,7 @@ public final class JoinedTransaction extends DecidingTransaction {
     }
 
     private void end(JoinedConnection by, boolean commits) throws SQLException {
-        PendingUnit ending = Objects.requireNonNull(pending);
+        PendingTransaction ending = Objects.requireNonNull(pending);
         if (by != user) {
             if (!commits) {
                 ending.unit().setRollbackOnly("another connection that shares its transaction has called rollback()");
@@ -259,7 +259,7 @@ public final class JoinedTransaction extends DecidingTransaction {
             if (commits) {
                 ending.commit();
             } else {
-                ending.takeBack();
+                ending.rollBack();
             }
         } catch (NotCommittedException failure) {
             throw failure.reason();
@@ -277,7 +277,7 @@ public final class JoinedTransaction extends DecidingTransaction {
     // ---- calls of the unit
 
     @Override
-    public void attach(PendingUnit to) {
+    public void attach(PendingTransaction to) {
         super.attach(to);
         user = owner;
         owner.joins(this);
@@ -312,9 +312,9 @@ public final class JoinedTransaction extends DecidingTransaction {
 
     @Override
     public void returned() {
-        PendingUnit ending = pending;
+        PendingTransaction ending = pending;
         if (ending != null && isRolledBack()) {
-            ending.takeBack();
+            ending.rollBack();
         } else if (ending != null && isToCommit) {
             ending.commit();
         } else if (ending != null) {

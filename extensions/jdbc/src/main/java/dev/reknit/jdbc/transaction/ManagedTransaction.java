@@ -5,7 +5,7 @@ import dev.reknit.jdbc.connection.DirectConnections.Opener;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.atomic.PendingUnit;
+import dev.reknit.runtime.atomic.PendingTransaction;
 import dev.reknit.runtime.store.StoreException;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
@@ -154,7 +154,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         }
     }
 
-    private void commit(PendingUnit free) throws RollbackException, HeuristicMixedException, SystemException {
+    private void commit(PendingTransaction free) throws RollbackException, HeuristicMixedException, SystemException {
         try {
             free.commit();
         } catch (RuntimeException failure) {
@@ -175,14 +175,14 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
             phase = Phase.ENDING;
             manager.rollback();
         } else if (pending != null) {
-            free(pending).takeBack();
+            free(pending).rollBack();
         } else {
             hide();
             markRolledBack();
         }
     }
 
-    private static PendingUnit free(PendingUnit pending) {
+    private static PendingTransaction free(PendingTransaction pending) {
         if (!pending.isFree()) {
             throw new IllegalStateException(
                     "the transaction has durable objects in it. End it on the thread that has called " + pending.unit()
@@ -221,10 +221,10 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
      */
     @Override
     public void afterCompletion(int status) {
-        PendingUnit left = pending;
+        PendingTransaction left = pending;
         if (!isEnding() && left != null && left.isFree()) {
             phase = Phase.ENDING;
-            left.takeBack();
+            left.rollBack();
         }
     }
 

@@ -3,7 +3,7 @@ package dev.reknit.jdbc.transaction;
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.PostgresSql;
-import dev.reknit.jdbc.sql.Rider;
+import dev.reknit.jdbc.sql.PiggybackedQuery;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -129,7 +129,7 @@ final class ObjectSavepoints {
      * There can be no savepoint of the application before that statement, so the counter need not follow the changes.
      */
     @Nullable
-    Rider preset() {
+    PiggybackedQuery preset() {
         if (lastIssued > 0) {
             return null;
         }
@@ -315,8 +315,8 @@ final class ObjectSavepoints {
 
     /** Returns a query that {@linkplain #confirm confirms} the counter; null if none is needed or possible. */
     @Nullable
-    Rider confirmation() {
-        return canBeConfirmed() ? new Rider("select " + PostgresSql.Counter.VALUE, List.of(), this::confirm) : null;
+    PiggybackedQuery confirmation() {
+        return canBeConfirmed() ? new PiggybackedQuery("select " + PostgresSql.Counter.VALUE, List.of(), this::confirm) : null;
     }
 
     /** Accepts the value of the counter that another statement has read, so that {@link #verify} need not ask. */

@@ -6,7 +6,7 @@ import dev.reknit.jdbc.shared.ApplicationTransactions;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.PostgresSql;
-import dev.reknit.jdbc.sql.Rider;
+import dev.reknit.jdbc.sql.PiggybackedQuery;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.jdbc.sql.SqlTexts;
@@ -221,13 +221,13 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
         }
 
         @Override
-        public @Nullable Rider withLock() {
+        public @Nullable PiggybackedQuery withLock() {
             boolean isUnused = transaction.hasOnlyLocks() && database.dialect() == Dialect.POSTGRESQL;
             return isUnused ? transaction.savepoints.preset() : null;
         }
 
         @Override
-        public @Nullable Rider withWrites() {
+        public @Nullable PiggybackedQuery withWrites() {
             return transaction.savepoints.confirmation();
         }
 

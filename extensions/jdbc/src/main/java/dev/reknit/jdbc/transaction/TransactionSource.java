@@ -9,7 +9,7 @@ import dev.reknit.jdbc.connection.NetworkDeadline;
 import dev.reknit.jdbc.connection.StorePool;
 import dev.reknit.jdbc.folder.JdbcFolder;
 import dev.reknit.jdbc.sql.JdbcSettings;
-import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.Environment;
@@ -231,12 +231,12 @@ public final class TransactionSource implements TransactionFailures.Source {
     }
 
     /** Asks on another connection whether a unit has committed. */
-    boolean isKept(String database, UUID unit) {
+    boolean isCommitted(String database, UUID unit) {
         Clock clock = Environment.current().clock();
         long deadline = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(commitTimeoutMillis);
         while (true) {
             try {
-                return Objects.requireNonNull(deciders.find(database)).isKept(unit);
+                return Objects.requireNonNull(deciders.find(database)).isCommitted(unit);
             } catch (StoreException unreachable) {
                 if (deadline - clock.nanoTime() <= PAUSE_NANOS) {
                     throw unreachable;
@@ -438,6 +438,6 @@ public final class TransactionSource implements TransactionFailures.Source {
 
     @Override
     public String toString() {
-        return "AtomicDataSource[" + Places.of(target.toString()) + "]";
+        return "AtomicDataSource[" + DatabaseNames.of(target.toString()) + "]";
     }
 }

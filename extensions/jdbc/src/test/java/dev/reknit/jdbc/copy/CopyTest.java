@@ -14,7 +14,7 @@ import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.records.JournaledMethods;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -363,10 +363,10 @@ class CopyTest {
     void transactionInDoubt_isNotConverted() {
         fill(new Service(folder));
         UUID id = UUID.randomUUID();
-        append(new UnitRecord(UnitRecord.Kind.PREPARED, id, 1, "Shop.sell", List.of("other"), List.of()));
+        append(new TransactionRecord(TransactionRecord.Kind.PREPARED, id, 1, "Shop.sell", List.of("other"), List.of()));
         assertThat(reknit(3, "copy", folder, shared, "--shared")).contains("Shop.sell is in doubt", "reknit in-doubt");
-        append(new UnitRecord(UnitRecord.Kind.DROPPED, id, 1, "Shop.sell", List.of("other"), List.of()));
-        append(new UnitRecord(UnitRecord.Kind.DECIDED, UUID.randomUUID(), 1, "Shop.buy", List.of("other"), List.of()));
+        append(new TransactionRecord(TransactionRecord.Kind.DROPPED, id, 1, "Shop.sell", List.of("other"), List.of()));
+        append(new TransactionRecord(TransactionRecord.Kind.DECIDED, UUID.randomUUID(), 1, "Shop.buy", List.of("other"), List.of()));
         try (Service service = new Service(folder)) {
             service.wallet("ann").add(1);
             assertThat(reknit(3, "copy", folder, shared, "--shared")).contains("other may still need the outcome");
@@ -374,7 +374,7 @@ class CopyTest {
         reknit(0, "copy", folder, shared, "--shared");
     }
 
-    private void append(UnitRecord unit) {
+    private void append(TransactionRecord unit) {
         try (Store store = FolderStore.open(DiskFolder.open(folder), FolderStoreSettings.DEFAULTS)) {
             long unused = store.append(RecordType.UNIT, unit::write, Durability.SYNC);
         }

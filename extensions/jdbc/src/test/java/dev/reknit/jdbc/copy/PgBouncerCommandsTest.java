@@ -3,7 +3,7 @@ package dev.reknit.jdbc.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.cli.Reknit;
-import dev.reknit.cli.location.StorePlace;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.store.internal.SharedStoreLocator;
 import dev.reknit.samples.postgres.PgBouncer;
@@ -73,7 +73,7 @@ class PgBouncerCommandsTest {
 
     @Test
     void reader_seesNoLaterCommit() {
-        try (SharedStoreLocator.Transaction reader = new StorePlace(bouncer.url() + "#shared").readShared()) {
+        try (SharedStoreLocator.Transaction reader = new StoreLocation(bouncer.url() + "#shared").readShared()) {
             assertThat(reader.objects()).hasSize(1);
             create("bob");
             assertThat(reader.objects()).hasSize(1);

@@ -34,7 +34,7 @@ public final class SimulatedDisks implements FolderLocator {
     }
 
     @Override
-    public Folder look(String place) {
+    public Folder openForReading(String place) {
         return open(place);
     }
 

@@ -158,8 +158,8 @@ class FindEditSaveTest {
         assertThatThrownBy(() -> here.editAndSave(tea, () -> {
                     tea.setPrice(5);
                     UndoLog log = UndoLog.current();
-                    log.begin(0, 0);
-                    log.end(new Undo() {
+                    log.beginEntry(0, 0);
+                    log.endEntry(new Undo() {
                         @Override
                         protected void undo(UndoLog ignored) {
                             throw new OutOfMemoryError("injected");

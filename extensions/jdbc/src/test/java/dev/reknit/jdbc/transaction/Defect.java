@@ -50,7 +50,7 @@ enum Defect {
                 ? null
                 : real -> WatchedStatement.proxy(
                         Decider.class,
-                        (self, method, given) -> method.getName().equals("isKept")
+                        (self, method, given) -> method.getName().equals("isCommitted")
                                 ? isKept(real, new JdbcTemplate(database), (UUID) given[0])
                                 : method.invoke(real, given));
     }
@@ -61,11 +61,11 @@ enum Defect {
             case NEVER_ASKS -> false;
             case DOES_NOT_WAIT -> !sql.queryForList("select 1" + row).isEmpty();
             case DELETES_THE_ABORT_ROW -> {
-                boolean is = real.isKept(unit);
+                boolean is = real.isCommitted(unit);
                 sql.update("delete" + row + " and not kept");
                 yield is;
             }
-            default -> real.isKept(unit);
+            default -> real.isCommitted(unit);
         };
     }
 }

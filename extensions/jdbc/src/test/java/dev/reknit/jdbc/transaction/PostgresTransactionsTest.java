@@ -7,7 +7,7 @@ import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wire;
-import dev.reknit.jdbc.folder.CarriedTailsTest;
+import dev.reknit.jdbc.folder.PiggybackedTailsTest;
 import dev.reknit.jdbc.shared.SurroundingTransactionTest;
 import dev.reknit.samples.postgres.FaultProxy;
 import dev.reknit.samples.postgres.PostgresServer;
@@ -55,7 +55,7 @@ class PostgresTransactionsTest {
     }
 
     @Nested
-    class OneCommit extends CarriedTailsTest {
+    class OneCommit extends PiggybackedTailsTest {
         @Override
         protected PostgresServer server() {
             return server;

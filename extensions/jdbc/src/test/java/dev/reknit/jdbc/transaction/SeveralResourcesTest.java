@@ -203,13 +203,13 @@ class SeveralResourcesTest {
             boolean isH2 = firstUrl.startsWith("jdbc:h2:");
             Program.run(branch, isH2 ? "prepare commit \"sale-7\"" : "prepare transaction 'sale-7'");
 
-            assertThatThrownBy(() -> decisions.isKept(unit))
+            assertThatThrownBy(() -> decisions.isCommitted(unit))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContainingAll("the prepared transaction sale-7", "Run the recovery")
                     .hasMessageNotContaining("network");
 
             Program.run(plain, isH2 ? "commit transaction \"sale-7\"" : "commit prepared 'sale-7'");
-            assertThat(decisions.isKept(unit)).isTrue();
+            assertThat(decisions.isCommitted(unit)).isTrue();
         }
     }
 }

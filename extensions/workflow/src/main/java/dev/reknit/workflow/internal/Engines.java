@@ -2,9 +2,9 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.Workflow;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.lifecycle.StoreClosings;
@@ -19,7 +19,7 @@ import dev.reknit.workflow.internal.engine.Engine;
 import dev.reknit.workflow.internal.engine.Registration;
 import dev.reknit.workflow.internal.engine.RunHandle;
 import dev.reknit.workflow.internal.engine.Selection;
-import dev.reknit.workflow.internal.engine.Served;
+import dev.reknit.workflow.internal.engine.ServedWorkflow;
 import dev.reknit.workflow.internal.engine.WorkflowSettings;
 import dev.reknit.workflow.internal.execution.DeferredCall;
 import dev.reknit.workflow.internal.execution.Execution;
@@ -53,14 +53,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The engines of an environment, one for each store, and the implementation of {@link Workflows}. A woven call arrives
- * from {@link WorkflowLayers}; {@code Served} begins its run, {@code Execution} replays and extends the history, and
+ * from {@link WorkflowLayers}; {@code ServedWorkflow} begins its run, {@code Execution} replays and extends the history, and
  * {@code StepCall} handles each step. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Engines {
     /** Takes the call that the lambda of {@link #start} or {@link #sendOrStart} makes. */
-    private static final ThreadLocal<@Nullable BiConsumer<Served, @Nullable Object[]>> STARTER = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable BiConsumer<ServedWorkflow, @Nullable Object[]>> STARTER = new ThreadLocal<>();
 
     private final Environment environment;
     private final Map<String, Engine> engines = new ConcurrentHashMap<>();
@@ -121,21 +121,21 @@ public final class Engines {
 
     private synchronized Registration serve(Object receiver, List<Method> methods) {
         // Check every method before adding any, so that a rejected receiver serves nothing.
-        Map<String, Served> all = new LinkedHashMap<>();
+        Map<String, ServedWorkflow> all = new LinkedHashMap<>();
         for (Method method : methods) {
-            if (!Declared.of(method).isWoven()) {
+            if (!AnnotationLookup.of(method).isWoven()) {
                 throw new IllegalStateException(method
                         + " is not woven, so its runs would not be recorded. Weave it with Reknit's build plugin, or start with its agent."
                         + " If the agent has rejected it, correct the error that the agent has logged");
             }
             Operation operation = Operation.of(method);
             Engine engine = getOrCreateEngine(operation.workflow().store(), operation.values.loader);
-            Served other = all.getOrDefault(operation.versionedName(), engine.served.get(operation.versionedName()));
+            ServedWorkflow other = all.getOrDefault(operation.versionedName(), engine.served.get(operation.versionedName()));
             if (other != null && (other.receiver != receiver || !other.operation.method.equals(method))) {
                 throw new IllegalStateException("The workflow " + operation.versionedName() + " is already served by "
                         + other.operation.method + ". Serve one receiver, or choose another name or version");
             }
-            all.put(operation.versionedName(), other != null ? other : new Served(engine, operation, receiver));
+            all.put(operation.versionedName(), other != null ? other : new ServedWorkflow(engine, operation, receiver));
         }
         all.values().forEach(each -> each.engine.add(each));
         return new Registration(List.copyOf(all.values()));
@@ -150,7 +150,7 @@ public final class Engines {
 
         return Overrides.methods(type)
                 .filter(each -> !Modifier.isAbstract(each.getModifiers()))
-                .filter(each -> Declared.of(each).annotation(Workflow.class) != null)
+                .filter(each -> AnnotationLookup.of(each).annotation(Workflow.class) != null)
                 .filter(each -> Overrides.target(each, type).equals(each));
     }
 
@@ -176,7 +176,7 @@ public final class Engines {
             StoreClosings.of(environment).addEngine(name, () -> close(name));
             return new FolderRunStore(name);
         }
-        for (RunStoreProvider each : Parts.of(RunStoreProvider.class, loader)) {
+        for (RunStoreProvider each : Services.of(RunStoreProvider.class, loader)) {
             RunStore store = each.open(name);
             if (store != null) {
                 return store;
@@ -214,7 +214,7 @@ public final class Engines {
      */
     static @Nullable Object call(Operation workflow, @Nullable Object self, @Nullable Object[] arguments) {
         Engine engine = visibleEngines().get(workflow.workflow().store());
-        Served served = engine == null ? null : engine.served.get(workflow.versionedName());
+        ServedWorkflow served = engine == null ? null : engine.served.get(workflow.versionedName());
         if (served == null
                 || (self != null && self != served.receiver)
                 || !served.operation.method.equals(workflow.method)) {
@@ -225,7 +225,7 @@ public final class Engines {
         if (inBody()) {
             return DeferredCall.note(served, arguments);
         }
-        BiConsumer<Served, @Nullable Object[]> starter = STARTER.get();
+        BiConsumer<ServedWorkflow, @Nullable Object[]> starter = STARTER.get();
         if (starter == null) {
             if (UndoLog.current() != null || CallingThread.inTransaction()) {
                 throw new RefusedCallException(workflow.name()
@@ -257,8 +257,8 @@ public final class Engines {
 
     /** Runs the lambda of an API method, and applies an action to the one call of a workflow that it makes. */
     private static <T> T intercept(
-            String method, Workflows.Call call, BiFunction<Served, @Nullable Object[], T> action) {
-        BiConsumer<Served, @Nullable Object[]> outer = STARTER.get();
+            String method, Workflows.Call call, BiFunction<ServedWorkflow, @Nullable Object[], T> action) {
+        BiConsumer<ServedWorkflow, @Nullable Object[]> outer = STARTER.get();
         List<T> results = new ArrayList<>(1);
         STARTER.set((served, arguments) -> {
             if (!results.isEmpty()) {
@@ -399,20 +399,20 @@ public final class Engines {
 
     /** Implements {@link Workflows#find}. */
     public static Optional<WorkflowRun> find(String name, Object key) {
-        Served served = newestVersion(name);
+        ServedWorkflow served = newestVersion(name);
         return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key)))
                 .map(run -> new RunHandle(served, run, null));
     }
 
     /** Returns the newest served version of a workflow; throws if none is served. */
-    private static Served newestVersion(String name) {
+    private static ServedWorkflow newestVersion(String name) {
         return served().filter(each -> each.operation.name().equals(name))
                 .max(Comparator.comparingInt(each -> each.operation.workflow().version()))
                 .orElseThrow(() -> new Misuse.Argument("No workflow " + name
                         + " is served. Use its name, by default Class.method, after Workflows.serve"));
     }
 
-    static Stream<Served> served() {
+    static Stream<ServedWorkflow> served() {
         return visibleEngines().values().stream().flatMap(each -> each.served.values().stream());
     }
 

@@ -4,7 +4,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.internal.engine.RunHandle;
-import dev.reknit.workflow.internal.engine.Served;
+import dev.reknit.workflow.internal.engine.ServedWorkflow;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.testing.MockedSteps;
@@ -121,7 +121,7 @@ public final class SavedHistories {
             throw new IllegalArgumentException(
                     place + " is not a saved history. Write it with WorkflowHistories.save", malformed);
         }
-        Served served = Engines.served()
+        ServedWorkflow served = Engines.served()
                 .filter(each -> each.operation.versionedName().equals(run.workflow()))
                 .findAny()
                 .orElseThrow(() ->

@@ -7,7 +7,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.engine.Served;
+import dev.reknit.workflow.internal.engine.ServedWorkflow;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.history.Replay;
@@ -69,7 +69,7 @@ final class UnfinishedRuns {
     }
 
     private void replayRun(StoredRun run, List<StoredRecord> history) {
-        Served served = Engines.served()
+        ServedWorkflow served = Engines.served()
                 .filter(each -> each.operation.versionedName().equals(run.workflow()))
                 .findAny()
                 .orElse(null);
@@ -85,7 +85,7 @@ final class UnfinishedRuns {
         // A run that is already blocked for the same cause is no problem of the new code.
         boolean wasBlockedAlready = run.state() == RunState.BLOCKED
                 && (run.reason().equals(stop.reason)
-                        || isBlockedByStep(execution.bugs.blockingStep(), history)
+                        || isBlockedByStep(execution.bugClassifier.blockingStep(), history)
                         || isBlockedByChild(stop, history));
         if (stop.state == RunState.BLOCKED && !wasBlockedAlready) {
             add(stuck, MockedSteps.of(execution).explain(stop), run);
@@ -116,7 +116,7 @@ final class UnfinishedRuns {
      * Returns the run as the next process would claim it. {@code Workflows.patched} depends on the number of claims,
      * and on the list of patches that each claim puts before the reason.
      */
-    private static StoredRun asClaimed(StoredRun run, Served by) {
+    private static StoredRun asClaimed(StoredRun run, ServedWorkflow by) {
         return new StoredRun(
                 run.name(),
                 run.key(),

@@ -193,7 +193,7 @@ final class BackedUpLayer implements Layer {
         private final List<Path> paths;
 
         /** This attempt's place among the calls of this process that wait for the files. */
-        private final FileTurn turn;
+        private final FileClaim turn;
 
         private final long begun = System.nanoTime();
         private final List<FileSavepoint> savepoints = new ArrayList<>();
@@ -207,7 +207,7 @@ final class BackedUpLayer implements Layer {
 
         HeldFiles(List<Path> paths) {
             this.paths = paths;
-            this.turn = FileTurn.on(paths);
+            this.turn = FileClaim.on(paths);
         }
 
         void backUp() {

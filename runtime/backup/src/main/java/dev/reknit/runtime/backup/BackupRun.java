@@ -148,7 +148,7 @@ final class BackupRun {
         }
     }
 
-    /** Returns the chunks whose {@linkplain Turns turn} has come since the last backup of any source. */
+    /** Returns the chunks whose {@linkplain VerificationRotation turn} has come since the last backup of any source. */
     private List<ChunkId> due(ChunkReader reader) {
         Instant since = catalog.finished()
                 .filter(each -> each.key().equals(reader.index().key()))
@@ -156,7 +156,7 @@ final class BackupRun {
                 .reduce(begun, (one, later) -> later);
         long sliceBytes = sliceBytes(reader);
         return reader.index()
-                .select(place -> Turns.isDue((place.pack() << 32) + place.offset() / sliceBytes, since, begun));
+                .select(place -> VerificationRotation.isDue((place.pack() << 32) + place.offset() / sliceBytes, since, begun));
     }
 
     private static long sliceBytes(ChunkReader reader) {

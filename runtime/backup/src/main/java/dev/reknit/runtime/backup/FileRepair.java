@@ -4,7 +4,7 @@ import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.Repair;
 import dev.reknit.runtime.store.StoreLayout;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.internal.StagedFolder;
 import java.io.IOException;
 import java.util.Collection;
@@ -23,7 +23,7 @@ final class FileRepair {
             throws IOException {
         Map<String, Long> repaired = new TreeMap<>();
         Set<String> damaged = new TreeSet<>(missing);
-        Verification.of(store).flaws().stream()
+        StoreVerification.of(store).flaws().stream()
                 .filter(each -> each.kind() == Flaw.Kind.DAMAGED)
                 .forEach(each -> damaged.add(each.file()));
         StagedFolder staged = apply ? new StagedFolder(store, store) : null;

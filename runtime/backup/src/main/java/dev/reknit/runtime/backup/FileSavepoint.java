@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one folder or file before an attempt. Its repository stays open, and so locked against other processes,
  * until the last savepoint in it has ended. Meanwhile a marker file records that the newest backup is still needed. The
- * caller holds the {@link FileTurn}.
+ * caller holds the {@link FileClaim}.
  */
 final class FileSavepoint {
     private static final String SUFFIX = ".reknit-backup";

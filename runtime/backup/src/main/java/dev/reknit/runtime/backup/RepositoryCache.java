@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The finished manifests and the indexes of the packs of a remote repository, which a schedule keeps between its
- * backups so that it downloads only the new ones. Each is read again in its {@linkplain Turns turn}, so that damage is
+ * backups so that it downloads only the new ones. Each is read again in its {@linkplain VerificationRotation turn}, so that damage is
  * found. Another process may have named a cached backup, so no deletion may rely on this cache.
  *
  * @hidden Internal; not part of the API.
@@ -37,7 +37,7 @@ public final class RepositoryCache {
             return folder;
         }
         Set<String> names = sameRepository(folder, keys);
-        byName.keySet().removeIf(each -> !names.contains(each) || Turns.isDue(each.hashCode(), lastUse, now));
+        byName.keySet().removeIf(each -> !names.contains(each) || VerificationRotation.isDue(each.hashCode(), lastUse, now));
         lastUse = now;
         return new View(folder, this);
     }

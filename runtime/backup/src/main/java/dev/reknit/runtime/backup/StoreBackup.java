@@ -9,7 +9,7 @@ import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.internal.CopyAudit;
 import dev.reknit.runtime.store.internal.CopyInfo;
 import dev.reknit.runtime.store.internal.History;
@@ -179,7 +179,7 @@ final class StoreBackup {
     }
 
     private List<Flaw> findDamage(Folder copy) {
-        List<Flaw> flaws = new ArrayList<>(Verification.of(copy).flaws());
+        List<Flaw> flaws = new ArrayList<>(StoreVerification.of(copy).flaws());
         flaws.removeIf(each -> each.kind() != Flaw.Kind.DAMAGED);
         try {
             if (flaws.isEmpty()) {

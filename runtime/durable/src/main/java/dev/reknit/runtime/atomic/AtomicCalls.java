@@ -6,7 +6,7 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.AtomicMeters;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.AtomicView;
-import dev.reknit.runtime.view.Viewed;
+import dev.reknit.runtime.view.ViewContributor;
 import java.util.List;
 
 /**
@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @hidden Internal; not part of the API.
  */
-public final class AtomicCalls implements Managed, AtomicMXBean, Viewed {
+public final class AtomicCalls implements Managed, AtomicMXBean, ViewContributor {
     private final Environment environment;
     private final AtomicMeters meters;
 

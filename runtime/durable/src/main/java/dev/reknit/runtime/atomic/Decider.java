@@ -27,7 +27,7 @@ public interface Decider {
      *
      * @throws dev.reknit.runtime.store.StoreException if the resource cannot be queried
      */
-    boolean isKept(UUID unit);
+    boolean isCommitted(UUID unit);
 
     /**
      * Deletes the decisions that the calling store no longer needs, except those that another store may ask for.

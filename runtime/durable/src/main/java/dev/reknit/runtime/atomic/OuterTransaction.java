@@ -23,7 +23,7 @@ public interface OuterTransaction extends Participant {
     // ---- while atomic calls run
 
     /** Hands an open unit to this surrounding transaction, which must commit it or roll it back. */
-    void attach(PendingUnit unit);
+    void attach(PendingTransaction unit);
 
     /**
      * Called at the start of a nested call: an atomic call that can fail without ending the unit. That is a call within

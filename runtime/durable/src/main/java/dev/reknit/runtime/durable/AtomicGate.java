@@ -6,8 +6,8 @@ import dev.reknit.runtime.atomic.AtomicCalls;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.durable.commit.ReadSet;
-import dev.reknit.runtime.durable.commit.TransactionUnit;
-import dev.reknit.runtime.durable.commit.UnitChanges;
+import dev.reknit.runtime.durable.commit.OuterTransactionScope;
+import dev.reknit.runtime.durable.commit.TransactionChanges;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.journal.commands.WorkflowBody;
 import dev.reknit.runtime.metrics.AtomicMeters;
@@ -91,7 +91,7 @@ public final class AtomicGate {
         AtomicUnit enclosing = AtomicUnit.current();
         if (enclosing == null) {
             // Begins a unit only if the thread is in a database transaction.
-            enclosing = TransactionUnit.begin(gate, currentStatistics().meters());
+            enclosing = OuterTransactionScope.begin(gate, currentStatistics().meters());
         }
         if (enclosing != null) {
             return openInUnit(self, arguments, enclosing);
@@ -99,7 +99,7 @@ public final class AtomicGate {
         // This is the outermost call, so it creates the unit.
         AtomicMeters meters = currentStatistics().meters();
         int sampleWeight = meters.pick();
-        AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
+        AtomicUnit unit = new AtomicUnit(gate.site(), meters, TransactionChanges::join);
         unit.enter();
         unit.reads(new ReadSet(unit, gate.site()));
         long began = sampleWeight == 0 ? 0 : Environment.current().clock().nanoTime();
@@ -178,7 +178,7 @@ public final class AtomicGate {
         Environment environment = Environment.current();
         if (known == null || known.environment() != environment) {
             known = AtomicCalls.of(environment, gate.site());
-            TransactionUnit.holdLeases(environment);
+            OuterTransactionScope.holdLeases(environment);
             statistics = known;
         }
         return known;
@@ -329,7 +329,7 @@ public final class AtomicGate {
                 throw failure;
             }
             try {
-                TransactionUnit.end(unit, meters, commit);
+                OuterTransactionScope.end(unit, meters, commit);
             } catch (RolledBackException byTheApplication) {
                 return; // The application has chosen the rollback, so the call returns normally.
             }

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.runtime.durable.context.Measures;
+import dev.reknit.runtime.durable.context.ObjectMetrics;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -47,16 +47,16 @@ public record CheckpointStatus(
 
     /** @hidden Internal; not part of the API. */
     public static CheckpointStatus of(DurableObject durable) {
-        Measures measures = durable.context().measures();
+        ObjectMetrics metrics = durable.context().metrics();
         return new CheckpointStatus(
                 durable.toString(),
                 durable.store().toString(),
                 durable.context().state().name(),
-                measures.changes(),
-                measures.checkpoints(),
-                measures.failures(),
-                measures.last(),
-                measures.longestPauseNanos(),
+                metrics.changes(),
+                metrics.checkpoints(),
+                metrics.failures(),
+                metrics.last(),
+                metrics.longestPauseNanos(),
                 durable.log().last());
     }
 }

@@ -93,7 +93,7 @@ public final class Delivery<T> {
         executor.allowCoreThreadTimeOut(true);
         Daemons.replaceThreads(executor);
         Delivery<T> earlier = outbox.delivery();
-        if (!(owner.lock().residence() instanceof SharedOutboxes object)) {
+        if (!(owner.lock().crossProcessLock() instanceof SharedOutboxes object)) {
             this.shared = null; // The object is not in a shared store.
         } else if (earlier != null && earlier.shared != null) {
             this.shared = earlier.shared; // The object was reloaded.

@@ -157,7 +157,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
     public void add(T message) {
         Objects.requireNonNull(message, "message");
         UndoLog log = UndoLog.current();
-        if (log == null || !(JournalOwner.isInCall() || log.unit() != null)) {
+        if (log == null || !(JournalOwner.isInCall() || log.transaction() != null)) {
             throw new RefusedCallException(
                     "An outbox was given " + message.getClass().getName()
                             + " outside of a journaled call, where a crash could lose it. Call add in a method that is @Journaled, of a woven"

@@ -170,7 +170,7 @@ public final class ReadGate {
             READ.set(self);
             result = reader.body.invokeExact(self, arguments);
             if (movable != null) {
-                UndoLog.reach(result); // A getter has no barrier that would copy it for a rollback.
+                UndoLog.copyRead(result); // A getter has no barrier that would copy it for a rollback.
                 scope.returning(result);
             }
         } catch (Throwable failure) {

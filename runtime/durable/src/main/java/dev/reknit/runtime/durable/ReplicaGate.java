@@ -81,7 +81,7 @@ public final class ReplicaGate {
      * not a replica. Consumes {@link #replicaIsNext}, so that an object which the constructor creates in turn is a
      * proxy again.
      */
-    public boolean isFront() {
+    public boolean isProxy() {
         boolean isProxy = REPLICA_IS_NEXT.get() == null;
         REPLICA_IS_NEXT.remove();
         return isProxy;

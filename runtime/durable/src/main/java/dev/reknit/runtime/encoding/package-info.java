@@ -12,9 +12,9 @@
  *   <li>{@code jdk}, the serializers of JDK types.
  *   <li>{@code types}, all other serializers, and their lookup: {@code StateWriter}, {@code StateReader},
  *       {@code StateTypes}, {@code ClassTable}, {@code Saveable}, {@code StateCodec}, {@code StateOwner},
- *       {@code StateOwners}, {@code ConstructorValues}, {@code LaterClasses}, {@code ParameterTypes}, {@code Settling}.
+ *       {@code StateOwners}, {@code ConstructorValues}, {@code LaterClasses}, {@code ParameterTypes}, {@code AfterRecoveryStep}.
  *   <li>{@code write}: {@code GraphEncoding}, {@code CallEncoding}, {@code ObjectTable}, {@code Keys},
- *       {@code Elements}, {@code SecondLook}, {@code Audit}, {@code WrittenHash}.
+ *       {@code Elements}, {@code EncodingVerifier}, {@code ReflectiveWriteScan}, {@code WrittenHash}.
  *   <li>{@code read}: {@code GraphDecoding}, {@code CallDecoding}, {@code CallShape}, {@code FieldNotes},
  *       {@code ValueCopier}.
  *   <li>{@code compare}: {@code StateTree}, {@code StateNode}, {@code StateChanges}, {@code StateHash},

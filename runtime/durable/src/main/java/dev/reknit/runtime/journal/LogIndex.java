@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.JournalRecord;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
@@ -54,7 +54,7 @@ public final class LogIndex implements RecordReader {
     private volatile long lastCleanShutdown;
 
     /** The transactions that have other participants. */
-    private final UnitIndex units = new UnitIndex();
+    private final TransactionIndex units = new TransactionIndex();
     /** Reads and caches the records of single objects for their recovery. */
     private final ObjectRecords records = new ObjectRecords();
 
@@ -205,9 +205,9 @@ public final class LogIndex implements RecordReader {
     }
 
     /** Indexes a record that prepares a transaction (a <i>unit</i>) or gives its outcome. */
-    public void unit(long position, UnitRecord record) {
+    public void unit(long position, TransactionRecord record) {
         if (record.kind().isKept()) { // The transaction has committed.
-            for (UnitRecord.Part each : record.parts()) {
+            for (TransactionRecord.Part each : record.parts()) {
                 noteCommitted(position, record, each);
             }
         }
@@ -215,7 +215,7 @@ public final class LogIndex implements RecordReader {
     }
 
     /** Notes that the record at a position commits the logged changes of one object, or its removal. */
-    private void noteCommitted(long position, UnitRecord record, UnitRecord.Part changes) {
+    private void noteCommitted(long position, TransactionRecord record, TransactionRecord.Part changes) {
         LoggedObject object = objects.get(changes.object());
         if (object == null) {
             return;
@@ -229,7 +229,7 @@ public final class LogIndex implements RecordReader {
     }
 
     /** Returns the transactions that have other participants. */
-    public UnitIndex units() {
+    public TransactionIndex units() {
         return units;
     }
 

@@ -3,9 +3,9 @@ package dev.reknit.runtime.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.ElementTypes;
 import dev.reknit.runtime.encoding.types.ResolvedType;
-import dev.reknit.runtime.encoding.types.Settling;
 import dev.reknit.runtime.encoding.types.Variable;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -65,9 +65,9 @@ class DeclaredElementsTest {
     @SuppressWarnings("unchecked")
     void recordComponent_isConvertedInPlaceOrRejected() {
         Line line = new Line((List<Long>) (List<?>) new ArrayList<>(List.of(1)));
-        assertThat(Settling.of(Line.class).convert(line, false)).isTrue();
+        assertThat(AfterRecoveryStep.of(Line.class).convert(line, false)).isTrue();
         assertThat(line.ids()).containsExactly(1L);
-        assertThatThrownBy(() -> Settling.of(Line.class).convert(new Line((List<Long>) (List<?>) List.of(1)), false))
+        assertThatThrownBy(() -> AfterRecoveryStep.of(Line.class).convert(new Line((List<Long>) (List<?>) List.of(1)), false))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContaining("an immutable container");
     }

@@ -98,7 +98,7 @@ class IncrementsTest {
         encoding.changed(sorted, sortedKeys);
         encoding.changed(names, elements);
         encoding.finish();
-        table.letGo();
+        table.release();
         return increment;
     }
 

@@ -39,7 +39,7 @@ class ObjectTableTest {
 
         void step() {
             switch (random.nextInt(20)) {
-                case 0 -> table.letGo();
+                case 0 -> table.release();
                 case 1 -> {
                     table.beginAnew();
                     saved.clear();
@@ -120,7 +120,7 @@ class ObjectTableTest {
             assertThat(table.find(object)).isZero();
             assertThat(table.add(object)).isEqualTo(objects.size());
         }
-        table.letGo();
+        table.release();
         for (int i = 0; i < objects.size(); i++) {
             assertThat(table.find(objects.get(i))).isEqualTo(i + 1);
         }
@@ -139,7 +139,7 @@ class ObjectTableTest {
                 others.add(new WeakReference<>(object));
             }
         }
-        table.letGo();
+        table.release();
         others.forEach(ObjectTableTest::untilCollected);
         for (int i = 0; i < 5_000; i++) {
             Object object = new Object();
@@ -182,7 +182,7 @@ class ObjectTableTest {
         Thing shared = new Thing(1);
         first.add(shared);
         table.add(shared);
-        table.lookAtNew();
+        table.fingerprintNew();
         List<Object> changed = new ArrayList<>();
 
         table.compare(none -> false, changed::add);
@@ -191,6 +191,6 @@ class ObjectTableTest {
         shared.any(2);
         table.compare(none -> false, changed::add);
         assertThat(changed).containsExactly(shared);
-        assertThat(first.keeper().keeps((Marked) shared)).isTrue();
+        assertThat(first.changeTracker().keeps((Marked) shared)).isTrue();
     }
 }

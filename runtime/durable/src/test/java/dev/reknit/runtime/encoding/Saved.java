@@ -51,7 +51,7 @@ final class Saved implements RecordSink {
         GraphEncoding encoding = new GraphEncoding(table, saved);
         encoding.root(root);
         encoding.finish();
-        table.letGo();
+        table.release();
         return saved;
     }
 

@@ -3,8 +3,8 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
@@ -34,7 +34,7 @@ final class Thing implements Tracked, Saveable, Marked {
     void any(@Nullable Object now) {
         any = now;
         if (reknit$mark < 0) {
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
     }
 

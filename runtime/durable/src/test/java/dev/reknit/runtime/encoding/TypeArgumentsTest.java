@@ -3,8 +3,8 @@ package dev.reknit.runtime.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.ResolvedType;
-import dev.reknit.runtime.encoding.types.Settling;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +62,7 @@ class TypeArgumentsTest {
     }
 
     private static boolean settle(Object holder) {
-        return Settling.of(holder.getClass()).convert(holder, false);
+        return AfterRecoveryStep.of(holder.getClass()).convert(holder, false);
     }
 
     @ParameterizedTest

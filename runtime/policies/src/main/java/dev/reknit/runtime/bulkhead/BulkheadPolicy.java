@@ -3,7 +3,7 @@ package dev.reknit.runtime.bulkhead;
 import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
 import dev.reknit.runtime.Admission;
-import dev.reknit.runtime.Detour;
+import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guarded;
 import dev.reknit.runtime.GuardedMethod;
@@ -129,7 +129,7 @@ final class BulkheadPolicy implements Policy {
     private long enterSlowly(Permits permits) {
         int cell = permits.take();
         if (cell == StripedPermits.NONE && queues()) {
-            throw Detour.TAKEN;
+            throw SlowPathSignal.TAKEN;
         }
         long ticket = permits.ticket(cell == StripedPermits.NONE ? park(permits, /* lender= */ null) : cell);
         AdmissionStack.push(AdmissionStack.ofThread(), permits.id);
@@ -156,7 +156,7 @@ final class BulkheadPolicy implements Policy {
      */
     long enterNested(long[] stack, Permits permits) {
         if (mustBorrow(stack, permits)) {
-            throw Detour.TAKEN;
+            throw SlowPathSignal.TAKEN;
         }
         return Admission.QUIET;
     }

@@ -1,14 +1,14 @@
 package dev.reknit.runtime.bulkhead;
 
 import dev.reknit.Bulkhead;
-import dev.reknit.runtime.Leasing;
+import dev.reknit.runtime.PermitSource;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BulkheadView;
-import dev.reknit.runtime.view.Viewed;
+import dev.reknit.runtime.view.ViewContributor;
 import java.util.List;
 
 /** The state of a bulkhead that outlives a plan: one set of permits, or one for each key. */
-interface BulkheadState extends Leasing, Viewed {
+interface BulkheadState extends PermitSource, ViewContributor {
     /** Applies the limit of an annotation, which is an upper bound if the limit adapts. */
     void adopt(Bulkhead settings, Clock clock);
 

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.bulkhead;
 
 import dev.reknit.runtime.Admission;
-import dev.reknit.runtime.Detour;
+import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.internal.AdmissionStack;
@@ -50,7 +50,7 @@ final class KeyedBulkhead implements Admission {
             }
             compartment.unpin();
         }
-        throw Detour.TAKEN;
+        throw SlowPathSignal.TAKEN;
     }
 
     @Override

@@ -10,7 +10,7 @@ import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.StackTraceQuota;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BreakerView;
-import dev.reknit.runtime.view.Viewed;
+import dev.reknit.runtime.view.ViewContributor;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.SoftReference;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Internal; not part of the API.
  */
-public final class Breaker implements Viewed {
+public final class Breaker implements ViewContributor {
     private static final VarHandle PHASE;
 
     static {

@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.BreakerState;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BreakerView;
-import dev.reknit.runtime.view.Viewed;
+import dev.reknit.runtime.view.ViewContributor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *       Transactions on Storage 13(4), 2017.
  * </ol>
  */
-final class BreakerGroup implements BreakerSelector, Viewed {
+final class BreakerGroup implements BreakerSelector, ViewContributor {
     static final int MAX_KEYS = 10_000;
 
     /** Stands for a key that is null. */

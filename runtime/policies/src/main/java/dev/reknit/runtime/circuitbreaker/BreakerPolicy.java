@@ -143,8 +143,8 @@ final class BreakerPolicy implements Policy {
     @Override
     public Admission admission() {
         Admission admission = breakers instanceof BreakerSelector.One one
-                ? new OneAdmission(this, one.breaker())
-                : new ManyAdmission(this);
+                ? new SingleBreakerAdmission(this, one.breaker())
+                : new KeyedBreakerAdmission(this);
         return failures.testsResults() ? new ResultAdmission(admission, failures, method.asynchronous()) : admission;
     }
 

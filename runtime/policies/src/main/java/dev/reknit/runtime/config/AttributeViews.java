@@ -33,7 +33,7 @@ final class AttributeViews {
         String policy = type.getSimpleName();
         List<PolicyView.Value> values = new ArrayList<>();
         for (Method each : type.getDeclaredMethods()) {
-            if (!Amount.attributesIn(type, each.getName()).isEmpty()) {
+            if (!DurationValue.attributesIn(type, each.getName()).isEmpty()) {
                 continue;
             }
             Object value = SyntheticAnnotation.read(each, inForce);

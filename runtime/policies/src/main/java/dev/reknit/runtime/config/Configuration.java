@@ -279,7 +279,7 @@ public final class Configuration {
         Map<String, @Nullable Setting> settings = new HashMap<>();
         values.forEach((key, value) -> {
             Setting setting = new Setting(key, value, Setting.PROGRAM);
-            Validity.check(setting, policies.get());
+            SettingValidation.check(setting, policies.get());
             settings.put(key, setting);
         });
         change(() -> sources.set(settings));
@@ -325,7 +325,7 @@ public final class Configuration {
         List<SettingException> wrong = new ArrayList<>();
         for (Setting each : settings) {
             try {
-                Inspection.check(Validity.check(each, policies.get()), loader, policies.get());
+                KeyValidation.check(SettingValidation.check(each, policies.get()), loader, policies.get());
             } catch (SettingException refused) {
                 wrong.add(refused);
             } catch (IllegalArgumentException withoutEffect) {
@@ -458,10 +458,10 @@ public final class Configuration {
     private long pollNanos() {
         Setting setting = sources.of(null).find(List.of(Key.POLL));
         try {
-            return setting == null ? Validity.DEFAULT_POLL_NANOS : Validity.pollNanos(setting);
+            return setting == null ? SettingValidation.DEFAULT_POLL_NANOS : SettingValidation.pollNanos(setting);
         } catch (SettingException refused) {
             reportUnmatched(null, Key.POLL, String.valueOf(refused.getMessage()));
-            return Validity.DEFAULT_POLL_NANOS;
+            return SettingValidation.DEFAULT_POLL_NANOS;
         }
     }
 
@@ -488,7 +488,7 @@ public final class Configuration {
             try {
                 Key key = Key.parse(each.key(), policies.get());
                 if (key.type().equals(type.getName())) {
-                    Inspection.check(key, type, policies.get());
+                    KeyValidation.check(key, type, policies.get());
                 } else {
                     checkClass(key, type.getClassLoader());
                 }

@@ -64,7 +64,7 @@ public final class Defaults {
             Setting named = configuration.isEmpty() ? null : lookup.apply(CONFIGS + configuration + "/" + suffix);
             Setting ofReknit = named != null ? named : lookup.apply(PREFIX + suffix);
             Setting found = ofReknit != null || imported == null ? ofReknit : imported.apply(suffix);
-            if (found != null && Amount.attributesIn(type, each.getName()).isEmpty() && !isSet.test(each.getName())) {
+            if (found != null && DurationValue.attributesIn(type, each.getName()).isEmpty() && !isSet.test(each.getName())) {
                 settings.put(each.getName(), found);
             }
         }
@@ -98,14 +98,14 @@ public final class Defaults {
     }
 
     private Map<String, Object> durations(String unitName, ChronoUnit current, ToLongFunction<String> amounts) {
-        Map<String, Amount> set = new LinkedHashMap<>();
-        for (String name : Amount.attributesIn(type, unitName)) {
+        Map<String, DurationValue> set = new LinkedHashMap<>();
+        for (String name : DurationValue.attributesIn(type, unitName)) {
             Setting setting = settings.get(name);
             if (setting != null) {
-                set.put(name, Amount.parse(setting, plainUnit(setting, unitName), unitName));
+                set.put(name, DurationValue.parse(setting, plainUnit(setting, unitName), unitName));
             }
         }
-        return Amount.inOneUnit(type, unitName, current, set, amounts);
+        return DurationValue.inOneUnit(type, unitName, current, set, amounts);
     }
 
     /** Returns the unit of a plain number: the one set under the same prefix, or else the attribute's default. */

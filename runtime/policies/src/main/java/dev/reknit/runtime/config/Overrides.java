@@ -301,7 +301,7 @@ public final class Overrides {
         if (setting == null) {
             return standard;
         }
-        List<String> order = Orders.parse(setting, policies);
+        List<String> order = PolicyOrderParser.parse(setting, policies);
         List<String> missing =
                 standard.stream().filter(each -> !order.contains(each)).toList();
         if (!missing.isEmpty()) {
@@ -384,7 +384,7 @@ public final class Overrides {
      * @throws SettingException if the setting names none
      */
     public Compatibility compatibility() {
-        return Validity.compatibility(findAndRecord(List.of(Compatibility.KEY)));
+        return SettingValidation.compatibility(findAndRecord(List.of(Compatibility.KEY)));
     }
 
     /**

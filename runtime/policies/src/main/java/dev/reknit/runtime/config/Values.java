@@ -104,7 +104,7 @@ public final class Values {
             BiConsumer<String, SettingException> refused) {
         Map<String, Object> values = new LinkedHashMap<>();
         // Durations are first collected by the attribute that holds their unit, and then converted together.
-        Map<String, Map<String, Amount>> byUnit = new LinkedHashMap<>();
+        Map<String, Map<String, DurationValue>> byUnit = new LinkedHashMap<>();
         for (Map.Entry<String, Setting> each : settings.entrySet()) {
             String name = each.getKey();
             Method attribute = Policies.attribute(type, name).orElseThrow();
@@ -113,18 +113,18 @@ public final class Values {
                 if (unit == null) {
                     values.put(name, parse(each.getValue(), attribute, units, classes));
                 } else {
-                    Amount amount = Amount.parse(each.getValue(), effectiveUnit(unit, settings, units), unit);
-                    Map<String, Amount> ofUnit = byUnit.getOrDefault(unit, new LinkedHashMap<>());
-                    ofUnit.put(name, amount);
+                    DurationValue durationValue = DurationValue.parse(each.getValue(), effectiveUnit(unit, settings, units), unit);
+                    Map<String, DurationValue> ofUnit = byUnit.getOrDefault(unit, new LinkedHashMap<>());
+                    ofUnit.put(name, durationValue);
                     byUnit.put(unit, ofUnit);
                 }
             } catch (SettingException wrong) {
                 refused.accept(name, wrong);
             }
         }
-        for (Map.Entry<String, Map<String, Amount>> each : byUnit.entrySet()) {
+        for (Map.Entry<String, Map<String, DurationValue>> each : byUnit.entrySet()) {
             String unit = each.getKey();
-            values.putAll(Amount.inOneUnit(type, unit, effectiveUnit(unit, settings, units), each.getValue(), amounts));
+            values.putAll(DurationValue.inOneUnit(type, unit, effectiveUnit(unit, settings, units), each.getValue(), amounts));
         }
         return values;
     }

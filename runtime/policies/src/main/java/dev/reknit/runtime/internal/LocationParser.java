@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rules behind {@link Locations}.
  *
- * <p>Almost any text is a legal file name, so the file system decides doubtful cases. A {@link Mistake}, such as an
+ * <p>Almost any text is a legal file name, so the file system decides doubtful cases. A {@link PathMistake}, such as an
  * unresolved variable, is accepted in a name that exists. A value that is rewritten (quotes, {@code ~}, {@code file:})
  * keeps its literal meaning while data exists there, because earlier releases took every value literally. A remote
  * address is never a path, even if such a folder exists: its owner believes that the data is on another machine.
@@ -128,13 +128,13 @@ record LocationParser(Path base, String home, boolean windows) {
         String withoutKey = Redaction.of(text).replaceFirst("(?s)(?<!\\s)#.*", "");
         // Allow $user, which PostgreSQL itself resolves in a search path.
         String checked = withoutKey.replaceAll("([=,])\\$user\\b", "$1");
-        for (Mistake each : List.of(Mistake.VARIABLE, Mistake.COMMENT)) {
+        for (PathMistake each : List.of(PathMistake.VARIABLE, PathMistake.COMMENT)) {
             if (each.in(checked).findAny().isPresent()) {
                 throw new LocationException(value, each.reason());
             }
         }
         if (text.contains(LocationKeys.LOST_BACKSLASH)) {
-            throw new LocationException(value, Mistake.CONTROL_CHARACTER.reason());
+            throw new LocationException(value, PathMistake.CONTROL_CHARACTER.reason());
         }
         // Convert the scheme to lower case, and also the second scheme in PostgreSQL's JDBC URL.
         int colon = text.indexOf(':');
@@ -191,12 +191,12 @@ record LocationParser(Path base, String home, boolean windows) {
     }
 
     /**
-     * Returns the path with {@code file:} and {@code ~} resolved. Throws for a {@link Mistake} in a name that does not
+     * Returns the path with {@code file:} and {@code ~} resolved. Throws for a {@link PathMistake} in a name that does not
      * exist.
      */
     private Path interpreted(String value, String text) {
         String path = withHome(value, isFileUrl(text) ? ofFileUrl(value, text) : text);
-        for (Mistake each : Mistake.values()) {
+        for (PathMistake each : PathMistake.values()) {
             if (each.appliesOn(windows) && each.in(path).anyMatch(found -> !existsUpTo(path, found.end()))) {
                 throw new LocationException(
                         value, each.reason() + ". If the name is meant literally, create the file or folder first");
@@ -232,7 +232,7 @@ record LocationParser(Path base, String home, boolean windows) {
         // Protect "+" and a "%" that starts no escape from the decoder. A variable such as %NAME% stays undecoded, so
         // that the caller finds it.
         String encoded = path.replace("+", "%2B").replaceAll("%(?!\\p{XDigit}{2})", "%25");
-        boolean hasVariable = Mistake.VARIABLE.in(path).findAny().isPresent();
+        boolean hasVariable = PathMistake.VARIABLE.in(path).findAny().isPresent();
         return hasVariable ? path : URLDecoder.decode(encoded, StandardCharsets.UTF_8);
     }
 

@@ -2,7 +2,7 @@ package dev.reknit.runtime.lock;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.TestSettings;
@@ -225,7 +225,7 @@ public final class LeaseRegistry implements AutoCloseable {
      */
     public static Set<String> words(@Nullable ClassLoader loader) {
         Set<String> words = new TreeSet<>(List.of(TYPE, FOLDER));
-        Parts.of(LeaseStoreProvider.class, loader).forEach(each -> words.addAll(each.words()));
+        Services.of(LeaseStoreProvider.class, loader).forEach(each -> words.addAll(each.words()));
         return words;
     }
 
@@ -237,7 +237,7 @@ public final class LeaseRegistry implements AutoCloseable {
         }
         environment.configuration().checkKeys("the lock store", PREFIX, words(loader), loader);
         Map<String, LeaseStoreProvider> providers = new TreeMap<>();
-        Parts.of(LeaseStoreProvider.class, loader).forEach(each -> providers.putIfAbsent(each.type(), each));
+        Services.of(LeaseStoreProvider.class, loader).forEach(each -> providers.putIfAbsent(each.type(), each));
         Map<String, Setting> configured = environment.configuration().named(PREFIX, words(loader), loader);
         Predicate<Setting> isOwn = isOfTest;
         if (isOwn != null) {

@@ -13,17 +13,17 @@ import java.util.function.Supplier;
 public final class Outages {
     private final MeterSet meters;
     private final LongSupplier nanoTime;
-    private final Lifeline lifeline;
+    private final AvailabilityHistory availability;
     private volatile boolean shown;
 
     Outages(MeterSet meters, LongSupplier nanoTime, long sinceNanos) {
         this.meters = meters;
         this.nanoTime = nanoTime;
-        this.lifeline = new Lifeline(sinceNanos);
+        this.availability = new AvailabilityHistory(sinceNanos);
     }
 
     /** Adds the reliability gauges to a set. */
-    public static void show(MeterSet set, Supplier<Lifeline.Tally> seen) {
+    public static void show(MeterSet set, Supplier<AvailabilityHistory.Tally> seen) {
         set.gauge(Catalogue.RELIABILITY_CHANGES, () -> seen.get().failures(), "down");
         set.gauge(Catalogue.RELIABILITY_CHANGES, () -> seen.get().repairs(), "up");
         set.gauge(Catalogue.RELIABILITY_TIME, () -> seen.get().downNanos(), "down");
@@ -32,25 +32,25 @@ public final class Outages {
 
     void failed() {
         if (!meters.countsSuccesses()) {
-            lifeline.failsOnce(nanoTime.getAsLong());
-        } else if (!lifeline.isDown()) {
-            lifeline.fails(nanoTime.getAsLong());
+            availability.failsOnce(nanoTime.getAsLong());
+        } else if (!availability.isDown()) {
+            availability.fails(nanoTime.getAsLong());
             if (!shown) {
                 shown = true;
-                show(meters, () -> seen(Lifeline.EVER));
+                show(meters, () -> seen(AvailabilityHistory.EVER));
             }
         }
     }
 
     /** Ends the current outage, because a call has succeeded or successes are no longer counted. */
     void end() {
-        if (lifeline.isDown()) {
-            lifeline.works(nanoTime.getAsLong());
+        if (availability.isDown()) {
+            availability.works(nanoTime.getAsLong());
         }
     }
 
-    /** As {@link Lifeline#seen}. */
-    public Lifeline.Tally seen(long windowNanos) {
-        return lifeline.seen(nanoTime.getAsLong(), windowNanos);
+    /** As {@link AvailabilityHistory#seen}. */
+    public AvailabilityHistory.Tally seen(long windowNanos) {
+        return availability.seen(nanoTime.getAsLong(), windowNanos);
     }
 }

@@ -6,7 +6,7 @@ import dev.reknit.RateLimitException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
-import dev.reknit.runtime.Detour;
+import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Layer;
@@ -340,7 +340,7 @@ final class RateLimitPolicy implements Policy {
             // Waiting calls go first. Unlike take, poll counts no rejection, since the layer asks again.
             boolean taken = !limiter.hasWaiters() && limiter.poll(permits) == Limit.TAKEN;
             if (!taken || limiter.isRetired()) {
-                throw Detour.TAKEN;
+                throw SlowPathSignal.TAKEN;
             }
             return QUIET;
         }

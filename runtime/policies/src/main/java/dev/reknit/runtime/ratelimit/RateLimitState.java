@@ -2,11 +2,11 @@ package dev.reknit.runtime.ratelimit;
 
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.RateLimitView;
-import dev.reknit.runtime.view.Viewed;
+import dev.reknit.runtime.view.ViewContributor;
 import java.util.List;
 
 /** The state of a rate limit that outlives a plan: one limiter, or one for each key. */
-interface RateLimitState extends Viewed {
+interface RateLimitState extends ViewContributor {
     RateLimitSettings settings();
 
     long acceptedTotal();

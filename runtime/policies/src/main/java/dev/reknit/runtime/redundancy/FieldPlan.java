@@ -542,7 +542,7 @@ final class FieldPlan {
      */
     void checkResult(Method method, @Nullable Object result) {
         if (method.getReturnType() == Object.class && field != null) {
-            field.look(result);
+            field.checkResult(result);
         }
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       go to, and is <i>valid</i> until the health, the routing or the settings change.
  * </ul>
  *
- * <p>A <i>direct call</i> is made by the generated proxy, {@link Front}, without allocation. It takes a member from
+ * <p>A <i>direct call</i> is made by the generated proxy, {@link PoolProxy}, without allocation. It takes a member from
  * {@link #first}, and ends with {@link #succeeded}, or with {@link #resume} if the member fails. Every other call is a
  * {@link PoolCall}, and begins at {@link #call}.
  */

@@ -9,7 +9,7 @@ import dev.reknit.runtime.event.Event.InstanceReturned;
 import dev.reknit.runtime.event.InstanceEvent.Outlying;
 import dev.reknit.runtime.event.PoolEvent.Panicked;
 import dev.reknit.runtime.event.RuntimeCode;
-import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.metrics.AvailabilityHistory;
 import dev.reknit.runtime.view.PoolView;
 import java.time.Duration;
 import java.util.Objects;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       which is then tried after the healthy ones.
  *   <li>Probes report through {@link #up} and {@link #down}. A probed member is <i>starting</i> until it first passes,
  *       and later <i>up</i> or <i>down</i>.
- *   <li>Its {@link Lifeline} records the failures and recoveries of both, for the availability metrics only.
+ *   <li>Its {@link AvailabilityHistory} records the failures and recoveries of both, for the availability metrics only.
  * </ul>
  *
  * <p>A member is marked {@code troubled} if its next success must be recorded; other successes are mostly skipped.
@@ -39,19 +39,19 @@ final class GroupHealth {
     private final OutlierDetector ejections;
     private final Routing routing;
     /** The metrics of the field, which all its groups share. */
-    private final Pools fieldMetrics;
+    private final PoolMonitoring fieldMetrics;
     /** The failures and recoveries of the pool as a whole, for the availability metrics. */
-    private final Lifeline poolLifeline;
+    private final AvailabilityHistory poolAvailability;
 
-    /** Adds {@link #poolLifeline} to the totals of the field. Its meters are published at the first failure. */
-    private final PoolLifelines.Line poolLine;
+    /** Adds {@link #poolAvailability} to the totals of the field. Its meters are published at the first failure. */
+    private final PoolAvailability.Line poolLine;
 
     private volatile FieldPlan plan;
     /** Finds the members that fail more often than the others; null if such members are not ejected. */
     private volatile @Nullable SuccessRates rates;
 
     /**
-     * Whether the pool was last reported as failed. Unlike {@link #poolLifeline}, this changes neither with one call
+     * Whether the pool was last reported as failed. Unlike {@link #poolAvailability}, this changes neither with one call
      * that every member refuses, nor with a successful probe of a member that fails its calls.
      */
     @GuardedBy("this")
@@ -62,9 +62,9 @@ final class GroupHealth {
         routing = group.routing();
         ejections = new OutlierDetector(plan.health());
         rates = rates(plan);
-        fieldMetrics = Pools.show(group, plan, Environment.current());
-        poolLifeline = new Lifeline(now());
-        poolLine = fieldMetrics.addPoolLifeline(group, poolLifeline);
+        fieldMetrics = PoolMonitoring.show(group, plan, Environment.current());
+        poolAvailability = new AvailabilityHistory(now());
+        poolLine = fieldMetrics.addPoolAvailability(group, poolAvailability);
     }
 
     private static @Nullable SuccessRates rates(FieldPlan plan) {
@@ -92,7 +92,7 @@ final class GroupHealth {
         return ejections;
     }
 
-    Pools fieldMetrics() {
+    PoolMonitoring fieldMetrics() {
         return fieldMetrics;
     }
 
@@ -103,8 +103,8 @@ final class GroupHealth {
             record.successes.incrementAndGet();
             ejectOutliers(roster);
         }
-        if (poolLifeline.isDown()) {
-            poolLifeline.works(now());
+        if (poolAvailability.isDown()) {
+            poolAvailability.works(now());
         }
         if (!record.troubled) {
             return;
@@ -112,7 +112,7 @@ final class GroupHealth {
         // A success clears this flag before updating the records, whereas a failure sets it after updating them, so a
         // concurrent failure is not missed.
         record.troubled = false;
-        record.lifeline.works(now());
+        record.availability.works(now());
         boolean hasReturned = ejections.succeeded(record.instance());
         if (hasReturned) {
             record.warmUp(now());
@@ -155,7 +155,7 @@ final class GroupHealth {
 
     /** Records that the pool could not serve a call, or that probes have found too few members up. */
     void failedAsAWhole(Roster roster) {
-        poolLifeline.fails(now());
+        poolAvailability.fails(now());
         roster.records().forEach(each -> each.troubled = true);
         poolLine.publishMeters();
         reportOutage(roster);
@@ -188,7 +188,7 @@ final class GroupHealth {
 
     /** Records that a member counts as up: it has passed its probes, or probing has stopped. This ends its outage. */
     void up(Roster roster, MemberRecord record) {
-        record.lifeline.works(now());
+        record.availability.works(now());
         if (!record.isUp()) {
             // A member that comes up begins with a reduced share of calls, unless this was its first probe.
             if (record.probed) {
@@ -199,8 +199,8 @@ final class GroupHealth {
             ejections.invalidate(); // Makes calls compute their cached choice of members again.
         }
         // The pool's outage ends when enough members are up and have no outage of their own.
-        if (poolLifeline.isDown() && enoughMembers(roster, each -> each.isUp() && !each.lifeline.isDown())) {
-            poolLifeline.works(now());
+        if (poolAvailability.isDown() && enoughMembers(roster, each -> each.isUp() && !each.availability.isDown())) {
+            poolAvailability.works(now());
         }
         reportRecovery(roster, record);
     }

@@ -85,7 +85,7 @@ final class Lockstep {
                 ? null
                 : roster.records().stream()
                         .filter(each -> !each.behind)
-                        .min(Comparator.comparing(each -> each.lifeline.isDown()))
+                        .min(Comparator.comparing(each -> each.availability.isDown()))
                         .orElse(witness);
     }
 

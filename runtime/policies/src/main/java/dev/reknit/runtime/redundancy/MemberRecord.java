@@ -1,7 +1,7 @@
 package dev.reknit.runtime.redundancy;
 
 import dev.reknit.runtime.CapturedContext;
-import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.metrics.AvailabilityHistory;
 import dev.reknit.runtime.threads.AttemptThreads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -72,13 +72,13 @@ final class MemberRecord {
     private volatile boolean warming;
     private volatile @Nullable Throwable lastFailure;
 
-    private @Nullable Pulse pulse;
+    private @Nullable ProbeState probeState;
 
     /** The history of the instance's failures and recoveries. */
-    final Lifeline lifeline;
+    final AvailabilityHistory availability;
 
     /** The totals to which the lifeline contributes; null until it is registered. */
-    volatile PoolLifelines.@Nullable Line line;
+    volatile PoolAvailability.@Nullable Line line;
 
     /** Whether a stateful instance is out of date with respect to the other instances. */
     volatile boolean behind;
@@ -87,7 +87,7 @@ final class MemberRecord {
     final Queue<CapturedContext.Task> missed = new ConcurrentLinkedQueue<>();
 
     MemberRecord(Object instance, MemberId id, @Nullable DiscoveredMember discovered, long since) {
-        this.lifeline = new Lifeline(since);
+        this.availability = new AvailabilityHistory(since);
         this.instance = instance;
         this.id = id;
         this.discovered = discovered;
@@ -137,19 +137,19 @@ final class MemberRecord {
 
     /** Records in the lifeline that a call or the probes have failed, and publishes the meters that show this. */
     void recordOutage(long now) {
-        lifeline.fails(now);
-        PoolLifelines.Line counted = line;
+        availability.fails(now);
+        PoolAvailability.Line counted = line;
         if (counted != null) {
             counted.publishMeters();
         }
     }
 
     /** Returns the probe state of the instance, creating it on first use. */
-    synchronized Pulse pulse(ProbePlan plan) {
-        Pulse known = pulse;
+    synchronized ProbeState probeState(ProbePlan plan) {
+        ProbeState known = probeState;
         if (known == null) {
-            known = new Pulse(plan);
-            pulse = known;
+            known = new ProbeState(plan);
+            probeState = known;
         }
         known.adopt(plan);
         return known;

@@ -26,8 +26,8 @@ public final class Pool {
      * @throws IllegalArgumentException if the value is not that of a {@code @Redundant} field
      */
     public static Pool of(Object value) {
-        if (value instanceof Front front) {
-            return new Pool(front.group);
+        if (value instanceof PoolProxy proxy) {
+            return new Pool(proxy.group);
         }
         if (value != null
                 && Proxy.isProxyClass(value.getClass())

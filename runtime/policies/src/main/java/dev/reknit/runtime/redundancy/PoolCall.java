@@ -1,6 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
-import dev.reknit.runtime.Detour;
+import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Gate;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PooledMethod;
@@ -83,11 +83,11 @@ final class PoolCall implements PooledMethod.Call, Layer {
      * Admits a first attempt to the fast path. Only a process that uses {@link AttemptMark}s needs to check.
      * {@link #call} undoes this after a success; on the slow path, the run takes the attempt over.
      *
-     * @throws Detour which {@link #call} passes to {@link #failed}, so that the attempt is made on the slow path
+     * @throws SlowPathSignal which {@link #call} passes to {@link #failed}, so that the attempt is made on the slow path
      */
     private void enterFirstAttempt() {
         if (AttemptMark.isUsed() && !path.firstAttempts().enter()) {
-            throw Detour.TAKEN;
+            throw SlowPathSignal.TAKEN;
         }
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *       enough first probes have ended to choose a member.
  *   <li><i>Rounds.</i> A round is a timer task that schedules the next round, and probes every member.
  *   <li><i>Probes.</i> A probe races with its timeout; the first to end passes a result to {@link #ended}. The member's
- *       {@link Pulse} decides from the results when it goes up or down, and {@link GroupHealth} applies that.
+ *       {@link ProbeState} decides from the results when it goes up or down, and {@link GroupHealth} applies that.
  * </ol>
  *
  * <p>Four flags of a {@link MemberRecord} show the progress. A new member becomes {@code listed} and {@code starting},
@@ -197,7 +197,7 @@ final class Prober {
             MemberRecord record = roster.record(i);
             // With a PhiDetector, a member goes down by being silent for too long, which only a round can notice.
             String whyDown =
-                    record.pulse(probe).judge(plan.environment().clock().nanoTime(), late);
+                    record.probeState(probe).judge(plan.environment().clock().nanoTime(), late);
             if (whyDown != null) {
                 group.ensureHealth(plan).down(roster, record);
                 plan.environment().publish(new InstanceEvent.Down(plan.site(), record.name(), whyDown));
@@ -239,30 +239,30 @@ final class Prober {
     /** Starts a probe of a member, unless the result of its previous one is pending. */
     private void probe(FieldPlan plan, MemberRecord record) {
         ProbePlan probe = Objects.requireNonNull(plan.probe());
-        Pulse pulse = record.pulse(probe);
-        boolean began = pulse.begin();
+        ProbeState probeState = record.probeState(probe);
+        boolean began = probeState.begin();
         if (!began) {
             return;
         }
         try {
-            if (pulse.unfinishedProbes.get() >= MAX_UNFINISHED) {
-                ended(plan, record, pulse, "earlier probes are still running, although they were interrupted");
+            if (probeState.unfinishedProbes.get() >= MAX_UNFINISHED) {
+                ended(plan, record, probeState, "earlier probes are still running, although they were interrupted");
             } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
                 // The queue is not used with a PhiDetector, which would mistake time spent in the queue for
                 // silence of the member.
                 ProbeQueue.PROBES.add(Daemons.supervised(
-                        () -> prepareProbe(plan, record, pulse).runHere()));
+                        () -> prepareProbe(plan, record, probeState).runHere()));
             } else {
-                prepareProbe(plan, record, pulse).start();
+                prepareProbe(plan, record, probeState).start();
             }
         } catch (Error notStarted) {
-            pulse.discarded(); // The next round probes the member again.
+            probeState.discarded(); // The next round probes the member again.
             throw notStarted;
         }
     }
 
     /** Prepares a probe, and starts its timeout. Whichever of the two ends first decides the result. */
-    private DetachedAttempt prepareProbe(FieldPlan plan, MemberRecord record, Pulse pulse) {
+    private DetachedAttempt prepareProbe(FieldPlan plan, MemberRecord record, ProbeState probeState) {
         ProbePlan probe = Objects.requireNonNull(plan.probe());
         Environment environment = plan.environment();
         // The result: null for a success, and otherwise a description of the failure or the timeout.
@@ -277,23 +277,23 @@ final class Prober {
                     }
                 });
         Cancellable timer =
-                environment.scheduler().schedule(probe.timeoutNanos(), timeout(probe, attempt, pulse, problem));
+                environment.scheduler().schedule(probe.timeoutNanos(), timeout(probe, attempt, probeState, problem));
         problem.thenAccept(reason -> {
             try {
                 timer.cancel();
-                within(environment, () -> ended(plan, record, pulse, reason));
+                within(environment, () -> ended(plan, record, probeState, reason));
             } catch (Error unrecorded) {
-                pulse.discarded(); // The next round probes the member again.
+                probeState.discarded(); // The next round probes the member again.
             }
         });
-        pulse.unfinishedProbes.incrementAndGet();
-        attempt.whenComplete((none, failure) -> pulse.unfinishedProbes.decrementAndGet());
+        probeState.unfinishedProbes.incrementAndGet();
+        attempt.whenComplete((none, failure) -> probeState.unfinishedProbes.decrementAndGet());
         return attempt;
     }
 
     /** Creates the timer task that fails and interrupts a probe. If a test discards it, no result is recorded. */
     private static DiscardableTimer timeout(
-            ProbePlan probe, DetachedAttempt attempt, Pulse pulse, CompletableFuture<@Nullable String> problem) {
+            ProbePlan probe, DetachedAttempt attempt, ProbeState probeState, CompletableFuture<@Nullable String> problem) {
         Runnable whenDue = () -> {
             if (problem.complete("a probe took longer than " + Nanos.text(probe.timeoutNanos()))) {
                 attempt.interrupt();
@@ -301,7 +301,7 @@ final class Prober {
         };
         Runnable whenDiscarded = () -> {
             if (problem.cancel(false)) {
-                pulse.discarded();
+                probeState.discarded();
                 attempt.interrupt();
             }
         };
@@ -309,23 +309,23 @@ final class Prober {
     }
 
     /** Records the result of a probe; {@code problem} is null for a success. */
-    private void ended(FieldPlan plan, MemberRecord record, Pulse pulse, @Nullable String problem) {
+    private void ended(FieldPlan plan, MemberRecord record, ProbeState probeState, @Nullable String problem) {
         if (stopped) {
             return;
         }
         Roster roster = Objects.requireNonNull(group.cachedRoster());
         if (problem == null) {
-            succeeded(plan, roster, record, pulse);
+            succeeded(plan, roster, record, probeState);
         } else {
-            failed(plan, roster, record, pulse, problem);
+            failed(plan, roster, record, probeState, problem);
         }
         // Read the roster again, because a roster that was installed in the meantime may have missed this probe's
         // result.
         checkReady(plan, Objects.requireNonNull(group.cachedRoster()));
     }
 
-    private void succeeded(FieldPlan plan, Roster roster, MemberRecord record, Pulse pulse) {
-        boolean cameUp = pulse.succeeded(plan.environment().clock().nanoTime());
+    private void succeeded(FieldPlan plan, Roster roster, MemberRecord record, ProbeState probeState) {
+        boolean cameUp = probeState.succeeded(plan.environment().clock().nanoTime());
         if (cameUp) {
             group.ensureHealth(plan).offerTrialIfNeeded(roster, record);
         }
@@ -339,8 +339,8 @@ final class Prober {
         }
     }
 
-    private void failed(FieldPlan plan, Roster roster, MemberRecord record, Pulse pulse, String problem) {
-        boolean wentDown = pulse.failed();
+    private void failed(FieldPlan plan, Roster roster, MemberRecord record, ProbeState probeState, String problem) {
+        boolean wentDown = probeState.failed();
         // A failure of a member that is already down is recorded too, but only the change is published.
         if (wentDown || record.down) {
             group.ensureHealth(plan).down(roster, record);

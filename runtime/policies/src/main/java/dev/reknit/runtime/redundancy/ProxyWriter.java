@@ -18,13 +18,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the class file of a {@link Front} subclass, and loads it as a hidden class next to the class that declares the
- * field. {@link Front} shows the form of the generated code. The bytecode is written by hand, because the runtime has
+ * Writes the class file of a {@link PoolProxy} subclass, and loads it as a hidden class next to the class that declares the
+ * field. {@link PoolProxy} shows the form of the generated code. The bytecode is written by hand, because the runtime has
  * no class file library and only about a dozen instructions are needed. Trailing comments name the items of the class
  * file as chapter 4 of the JVM specification does.
  */
 final class ProxyWriter {
-    private static final String FRONT = Front.class.getName().replace('.', '/');
+    private static final String FRONT = PoolProxy.class.getName().replace('.', '/');
     private static final String OBJECT = "java/lang/Object";
     private static final int JAVA_11 = 55;
     /** The limit on the parameter slots of a method, which keeps the index of each local variable within a byte. */
@@ -201,7 +201,7 @@ final class ProxyWriter {
         return type.getName().replace('.', '/');
     }
 
-    /** The code of one method, as {@link Front} shows it. */
+    /** The code of one method, as {@link PoolProxy} shows it. */
     private final class Code {
         private final Method method;
         private final int number;
@@ -233,7 +233,7 @@ final class ProxyWriter {
 
         /**
          * Returns the Code attribute. The code has up to three sections: the direct call of a member, the slow path
-         * through {@code Front.call}, and the exception handler of the direct call.
+         * through {@code PoolProxy.call}, and the exception handler of the direct call.
          */
         byte[] toCodeAttribute() throws IOException {
             if (!allowsDirectCall()) {

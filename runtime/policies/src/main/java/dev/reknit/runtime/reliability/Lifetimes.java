@@ -3,7 +3,7 @@ package dev.reknit.runtime.reliability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.MethodStatus;
 import dev.reknit.runtime.States;
-import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.metrics.AvailabilityHistory;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +33,7 @@ public record Lifetimes(
      * followed by its instances.
      */
     public static List<Lifetimes> of(Environment environment) {
-        return LifetimeHistory.of(environment).addedTo(ofThisRun(environment, Lifeline.EVER));
+        return LifetimeHistory.of(environment).addedTo(ofThisRun(environment, AvailabilityHistory.EVER));
     }
 
     /**
@@ -42,7 +42,7 @@ public record Lifetimes(
      * @throws IllegalArgumentException unless the window is from a minute to a day
      */
     public static List<Lifetimes> ofLast(Duration window, Environment environment) {
-        if (window.toMinutes() < 1 || window.compareTo(Duration.ofNanos(Lifeline.LONGEST_WINDOW)) > 0) {
+        if (window.toMinutes() < 1 || window.compareTo(Duration.ofNanos(AvailabilityHistory.LONGEST_WINDOW)) > 0) {
             throw new IllegalArgumentException("window = " + window + "; allowed: from a minute to a day");
         }
         return ofThisRun(environment, window.toNanos());
@@ -67,7 +67,7 @@ public record Lifetimes(
      *
      * @hidden Internal; not part of the API.
      */
-    public static Lifetimes of(String subject, Lifeline.Tally seen, int members, int needed) {
+    public static Lifetimes of(String subject, AvailabilityHistory.Tally seen, int members, int needed) {
         return new Lifetimes(
                 subject, seen.failures(), seen.upNanos(), seen.repairs(), seen.downNanos(), members, needed);
     }
@@ -86,7 +86,7 @@ public record Lifetimes(
 
     /** A subject whose failures and repairs are recorded. */
     public interface Observed {
-        /** Returns the observations of the subject and its members; see {@link Lifeline#seen}. */
+        /** Returns the observations of the subject and its members; see {@link AvailabilityHistory#seen}. */
         List<Lifetimes> lifetimes(long now, long windowNanos);
     }
 

@@ -11,7 +11,7 @@ import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
-import dev.reknit.runtime.GivenUp;
+import dev.reknit.runtime.ExhaustedRetries;
 import dev.reknit.runtime.Guarded.ResultTest;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
@@ -92,7 +92,7 @@ final class RetryPolicy implements Policy {
     /** Whether the annotation is on the class, so that nested calls on one object share their retries. */
     private final boolean isClassLevel;
 
-    /** Identifies a class-level annotation by its values, for {@link GivenUp}. */
+    /** Identifies a class-level annotation by its values, for {@link ExhaustedRetries}. */
     private final int annotationHash;
 
     @SuppressWarnings("unchecked") // The names of the options determine their types.
@@ -301,14 +301,14 @@ final class RetryPolicy implements Policy {
      */
     boolean wasGivenUpWithin(Run run) {
         Throwable failure = run.failure();
-        return isClassLevel && failure != null && GivenUp.remove(failure, run, annotationHash);
+        return isClassLevel && failure != null && ExhaustedRetries.remove(failure, run, annotationHash);
     }
 
     /** Records that a call has exhausted its retries, for the calls around it. */
     void markGivenUp(Run run) {
         Throwable failure = run.failure();
         if (isClassLevel && failure != null) {
-            GivenUp.add(failure, run, annotationHash);
+            ExhaustedRetries.add(failure, run, annotationHash);
         }
     }
 

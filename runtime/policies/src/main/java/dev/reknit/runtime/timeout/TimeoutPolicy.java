@@ -19,7 +19,7 @@ import dev.reknit.runtime.event.Event.TimedOut;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Interrupts;
-import dev.reknit.runtime.internal.KeptChanges;
+import dev.reknit.runtime.internal.LateAttemptChanges;
 import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.internal.TicketTransfer;
@@ -55,7 +55,7 @@ final class TimeoutPolicy implements Policy {
     private final boolean alwaysKeepsLateResult;
 
     /**
-     * The method, to ask {@link KeptChanges} whether a late attempt has changed state; null if late results are
+     * The method, to ask {@link LateAttemptChanges} whether a late attempt has changed state; null if late results are
      * discarded.
      */
     private final @Nullable GuardedMethod methodForLateResults;
@@ -225,7 +225,7 @@ final class TimeoutPolicy implements Policy {
         if (alwaysKeepsLateResult) {
             return true;
         }
-        if (methodForLateResults == null || !KeptChanges.areOf(methodForLateResults.method(), run.arguments())) {
+        if (methodForLateResults == null || !LateAttemptChanges.areOf(methodForLateResults.method(), run.arguments())) {
             return false;
         }
         if (claimLateReport()) {
@@ -242,7 +242,7 @@ final class TimeoutPolicy implements Policy {
         return methodForLateResults != null
                 && !run.wasNotStarted()
                 && !Interrupts.isReportedBy(failure)
-                && KeptChanges.areOf(methodForLateResults.method(), run.arguments())
+                && LateAttemptChanges.areOf(methodForLateResults.method(), run.arguments())
                 && (run.verdict().isAnswer()
                         || (retryLists != null && run.classification().excludes(retryLists, failure)));
     }

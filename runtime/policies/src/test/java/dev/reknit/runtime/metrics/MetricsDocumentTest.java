@@ -94,7 +94,7 @@ class MetricsDocumentTest {
         for (String fault : List.of("threw", "wrong", "hung", "dissented")) {
             set.counter(Catalogue.FAULTS, fault);
         }
-        Outages.show(set, () -> Lifeline.Tally.NONE);
+        Outages.show(set, () -> AvailabilityHistory.Tally.NONE);
         return set;
     }
 }

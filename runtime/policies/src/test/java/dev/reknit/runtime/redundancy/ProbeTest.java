@@ -288,17 +288,17 @@ class ProbeTest {
     @Test
     void detectorWasPausedItself_suspectsNoInstance() {
         ProbePlan plan = new ProbePlan((self, arguments) -> true, 100, 50, 1, 1, 8);
-        Pulse pulse = new Pulse(plan);
+        ProbeState probeState = new ProbeState(plan);
         long now = 0;
         for (int i = 0; i < 50; i++) {
             now += 100;
-            pulse.succeeded(now);
-            assertThat(pulse.judge(now + 1, false)).isNull();
+            probeState.succeeded(now);
+            assertThat(probeState.judge(now + 1, false)).isNull();
         }
-        assertThat(pulse.judge(now + 2_000, true)).isNull();
-        assertThat(pulse.judge(now + 2_100, false)).isNull();
-        assertThat(pulse.judge(now + 2_200, false)).startsWith("silent for longer than usual, phi is ");
-        assertThat(pulse.succeeded(now + 2_300))
+        assertThat(probeState.judge(now + 2_000, true)).isNull();
+        assertThat(probeState.judge(now + 2_100, false)).isNull();
+        assertThat(probeState.judge(now + 2_200, false)).startsWith("silent for longer than usual, phi is ");
+        assertThat(probeState.succeeded(now + 2_300))
                 .as("back with the first heartbeat")
                 .isTrue();
     }
@@ -314,40 +314,40 @@ class ProbeTest {
 
     @Test
     void outage_isNotLearnedAsNormal() {
-        Pulse pulse = new Pulse(new ProbePlan((self, arguments) -> true, 100, 50, 1, 1, 8));
-        pulse.succeeded(0);
-        assertThat(pulse.judge(60_000, false)).isNotNull();
-        pulse.succeeded(60_000);
+        ProbeState probeState = new ProbeState(new ProbePlan((self, arguments) -> true, 100, 50, 1, 1, 8));
+        probeState.succeeded(0);
+        assertThat(probeState.judge(60_000, false)).isNotNull();
+        probeState.succeeded(60_000);
 
-        assertThat(pulse.judge(60_300, false)).isNotNull();
+        assertThat(probeState.judge(60_300, false)).isNotNull();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {120, 400})
     void regularPauses_areLearned_andALastingSilenceIsStillDetected(int pause) {
-        Pulse pulse = new Pulse(new ProbePlan((self, arguments) -> true, 100, 1_000, 2, 3, 8));
+        ProbeState probeState = new ProbeState(new ProbePlan((self, arguments) -> true, 100, 1_000, 2, 3, 8));
         int lateAlarms = 0;
         long answerDue = 0;
         long now = 0;
         for (; now < 10_000 + 30 * 1_500; now++) {
             if (now % 100 == 0) {
-                boolean alarm = pulse.judge(now, false) != null;
+                boolean alarm = probeState.judge(now, false) != null;
                 lateAlarms += alarm && now > 10_000 + 3 * 1_500 ? 1 : 0;
-                if (pulse.begin()) {
+                if (probeState.begin()) {
                     answerDue = now + 1 + (now >= 10_000 && now % 1_500 == 0 ? pause : 0);
                 }
             } else if (now == answerDue) {
-                pulse.succeeded(now);
+                probeState.succeeded(now);
             }
         }
         assertThat(lateAlarms).as("alarms after the first three pauses").isZero();
-        assertThat(pulse.judge(now + 1_000, false)).isNotNull();
+        assertThat(probeState.judge(now + 1_000, false)).isNotNull();
     }
 
     @Test
     void instanceNeverAnswers_isDownWithPhiToo() {
-        Pulse pulse = new Pulse(new ProbePlan((self, arguments) -> true, 100, 50, 1, 2, 8));
+        ProbeState probeState = new ProbeState(new ProbePlan((self, arguments) -> true, 100, 50, 1, 2, 8));
 
-        assertThat(List.of(pulse.failed(), pulse.failed())).containsExactly(false, true);
+        assertThat(List.of(probeState.failed(), probeState.failed())).containsExactly(false, true);
     }
 }

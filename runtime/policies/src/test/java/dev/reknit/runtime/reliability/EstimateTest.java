@@ -3,7 +3,7 @@ package dev.reknit.runtime.reliability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.metrics.AvailabilityHistory;
 import dev.reknit.runtime.reliability.Estimate.Range;
 import dev.reknit.runtime.view.Json;
 import java.util.BitSet;
@@ -75,7 +75,7 @@ class EstimateTest {
         int mtbfHeld = 0;
         int availabilityHeld = 0;
         for (int run = 0; run < runs; run++) {
-            Lifeline line = new Lifeline(0);
+            AvailabilityHistory line = new AvailabilityHistory(0);
             long now = 0;
             while (now < 1_000 * HOUR) {
                 now += exponential(random, 100);
@@ -85,7 +85,7 @@ class EstimateTest {
                     line.works(now);
                 }
             }
-            Estimate estimate = Lifetimes.of("x", line.seen(1_000 * HOUR, Lifeline.EVER), 0, 0)
+            Estimate estimate = Lifetimes.of("x", line.seen(1_000 * HOUR, AvailabilityHistory.EVER), 0, 0)
                     .estimate(0.9);
             mtbfHeld += holds(estimate.hoursBetweenFailures(), 100) ? 1 : 0;
             availabilityHeld += holds(estimate.availability(), 100 / 105.0) ? 1 : 0;
@@ -153,7 +153,7 @@ class EstimateTest {
     void windows_matchAPerSecondCount() {
         long second = HOUR / 3_600;
         Random random = new Random(7);
-        Lifeline line = new Lifeline(0);
+        AvailabilityHistory line = new AvailabilityHistory(0);
         BitSet down = new BitSet();
         for (int now = 0; now < 200_000; now++) {
             if (now % 600 == 0) {
@@ -172,7 +172,7 @@ class EstimateTest {
 
     @Test
     void report_showsAllNines() {
-        Lifetimes seen = Lifetimes.of("pool", new Lifeline.Tally(3, 99_999_000_000_000L, 3, 1_000_000_000L), 0, 0);
+        Lifetimes seen = Lifetimes.of("pool", new AvailabilityHistory.Tally(3, 99_999_000_000_000L, 3, 1_000_000_000L), 0, 0);
         assertThat(new ReliabilityReport(List.of(seen), 0.999, 1).text()).contains("99.9 % BETWEEN", "99.999 %");
     }
 }

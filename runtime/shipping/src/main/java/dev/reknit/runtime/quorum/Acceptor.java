@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * use by several threads.
  *
  * <p>The storage consists of numbered <i>cells</i>. Each <i>register</i>, the Paxos state of one name, has a cell. One
- * more cell has the {@link Roll}: the list of the registers, the {@link Membership} as this member knows it, and its
+ * more cell has the {@link MemberMetadata}: the list of the registers, the {@link Membership} as this member knows it, and its
  * <i>incarnation</i>. That is a random id, which an empty store gets from the request {@code ENLIST}. A membership
  * lists incarnations, so a store that was wiped, and has forgotten its promises, no longer votes.
  */
 final class Acceptor {
     static final int MAX_NAMES = 10_000;
 
-    /** The cell that holds the member's {@link Roll}. Every register has a cell with a random positive number. */
+    /** The cell that holds the member's {@link MemberMetadata}. Every register has a cell with a random positive number. */
     private static final long ROLL = 0;
 
     /** The result of an attempt that has changed the store, or has lost a race to change it. */
@@ -29,9 +29,9 @@ final class Acceptor {
 
     private final MemberStore store;
     private final RandomGenerator random;
-    private volatile StoredRoll cachedRoll = new StoredRoll(null, Roll.EMPTY);
+    private volatile StoredRoll cachedRoll = new StoredRoll(null, MemberMetadata.EMPTY);
 
-    private record StoredRoll(byte @Nullable [] bytes, Roll roll) {}
+    private record StoredRoll(byte @Nullable [] bytes, MemberMetadata metadata) {}
 
     Acceptor(MemberStore store, RandomGenerator random) {
         this.store = store;
@@ -57,43 +57,43 @@ final class Acceptor {
      */
     private @Nullable Reply attempt(Request request) throws IOException {
         StoredRoll stored = readRoll();
-        Roll roll = stored.roll;
+        MemberMetadata metadata = stored.metadata;
         Membership theirs = request.membership();
-        Membership ours = roll.membership();
-        if (request.step() == Step.ENLIST && roll.incarnation() == 0) {
+        Membership ours = metadata.membership();
+        if (request.step() == Step.ENLIST && metadata.incarnation() == 0) {
             // The incarnation is generated here, not by the sender: a duplicated request must not give a wiped store
             // its old identity.
             store.prepare();
-            return replaceRoll(stored, new Roll(randomId(), ours, roll.cells()));
+            return replaceMetadata(stored, new MemberMetadata(randomId(), ours, metadata.cells()));
         }
         if (!theirs.exists()) {
             // A sender without a membership gets only the roll, from which it learns the incarnation and the members.
-            return Reply.of(Verdict.GRANTED, roll);
+            return Reply.of(Verdict.GRANTED, metadata);
         }
         if (ours.exists() && ours.quorum() != theirs.quorum()) {
-            return Reply.stranger(roll, "it belongs to another quorum");
+            return Reply.stranger(metadata, "it belongs to another quorum");
         }
         if (ours.epoch() > theirs.epoch()) {
-            return Reply.of(Verdict.OVERTAKEN, roll); // The sender learns the newer membership from the roll.
+            return Reply.of(Verdict.OVERTAKEN, metadata); // The sender learns the newer membership from the roll.
         }
-        boolean isMember = theirs.has(roll.incarnation());
+        boolean isMember = theirs.has(metadata.incarnation());
         // A member adopts a newer membership. So does a removed one, which then redirects senders with its address. A
         // store that never belonged to the quorum stays free to join any.
         if (ours.epoch() < theirs.epoch() && (isMember || ours.exists())) {
-            return replaceRoll(stored, new Roll(roll.incarnation(), theirs, roll.cells()));
+            return replaceMetadata(stored, new MemberMetadata(metadata.incarnation(), theirs, metadata.cells()));
         }
         if (!isMember) {
             return Reply.stranger(
-                    roll, "it is missing or was emptied; bring it back, or admit it again: reknit quorum admit");
+                    metadata, "it is missing or was emptied; bring it back, or admit it again: reknit quorum admit");
         }
-        return request.step() == Step.DESCRIBE ? Reply.of(Verdict.GRANTED, roll) : onRegister(request, stored);
+        return request.step() == Step.DESCRIBE ? Reply.of(Verdict.GRANTED, metadata) : onRegister(request, stored);
     }
 
     private @Nullable Reply onRegister(Request request, StoredRoll stored) throws IOException {
-        Roll roll = stored.roll;
-        Long cell = roll.cells().get(request.name());
+        MemberMetadata metadata = stored.metadata;
+        Long cell = metadata.cells().get(request.name());
         if (cell == null) {
-            return request.step() == Step.READ ? Reply.of(Verdict.GRANTED, roll) : enrol(request.name(), stored);
+            return request.step() == Step.READ ? Reply.of(Verdict.GRANTED, metadata) : enrol(request.name(), stored);
         }
         byte[] bytes = store.read(cell);
         if (bytes == null) {
@@ -103,14 +103,14 @@ final class Acceptor {
         long now = store.millis();
         if (request.step() != Step.READ) {
             if (request.ballot().compareTo(register.promised()) < 0) {
-                return Reply.of(Verdict.OVERTAKEN, roll);
+                return Reply.of(Verdict.OVERTAKEN, metadata);
             }
             register = after(request, register, now);
             if (!store.replace(cell, bytes, register.bytes())) {
                 return TRY_AGAIN;
             }
         }
-        return new Reply(Verdict.GRANTED, roll, register, now - register.sinceMillis(), "");
+        return new Reply(Verdict.GRANTED, metadata, register, now - register.sinceMillis(), "");
     }
 
     private static Register after(Request request, Register before, long now) {
@@ -130,13 +130,13 @@ final class Acceptor {
         // A full store must still allow a change of members, which has a register, and copies all others to new
         // members.
         boolean changesMembers = name.equals(Reconfiguration.REGISTER)
-                || stored.roll.membership().isJoint();
-        if (stored.roll.cells().size() >= MAX_NAMES && !changesMembers) {
+                || stored.metadata.membership().isJoint();
+        if (stored.metadata.cells().size() >= MAX_NAMES && !changesMembers) {
             return Reply.failed("it has " + MAX_NAMES + " names, and takes no more; use another quorum for " + name);
         }
         long cell = randomId();
         return store.replace(cell, null, Register.BLANK.bytes())
-                ? replaceRoll(stored, stored.roll.with(name, cell))
+                ? replaceMetadata(stored, stored.metadata.with(name, cell))
                 : TRY_AGAIN;
     }
 
@@ -144,14 +144,14 @@ final class Acceptor {
         byte[] bytes = store.read(ROLL);
         StoredRoll known = cachedRoll;
         if (!Arrays.equals(bytes, known.bytes)) {
-            known = new StoredRoll(bytes, bytes == null ? Roll.EMPTY : Roll.of(bytes));
+            known = new StoredRoll(bytes, bytes == null ? MemberMetadata.EMPTY : MemberMetadata.of(bytes));
             cachedRoll = known;
         }
         return known;
     }
 
     /** Tries to replace the roll. The next attempt finds out whether this or a concurrent change has won. */
-    private @Nullable Reply replaceRoll(StoredRoll before, Roll next) throws IOException {
+    private @Nullable Reply replaceMetadata(StoredRoll before, MemberMetadata next) throws IOException {
         boolean unused = store.replace(ROLL, before.bytes, next.bytes());
         return TRY_AGAIN;
     }

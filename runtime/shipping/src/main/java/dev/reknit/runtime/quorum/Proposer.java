@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A <i>register</i> is a named value that each member stores. The <i>epoch</i> numbers the memberships, a
  * <i>place</i> is a member's address, and the <i>seeds</i> are the places that the user has named. A request that gets
  * no majority throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout. Each reply
- * has the member's {@link Roll}: its random id (<i>incarnation</i>), its membership, and the names of its registers
+ * has the member's {@link MemberMetadata}: its random id (<i>incarnation</i>), its membership, and the names of its registers
  * (the keys of {@code cells()}).
  *
  * <p>Never blocks. Safe for use by several threads.
@@ -130,7 +130,7 @@ final class Proposer {
         return rounds.persist(() -> membership().thenCompose(members -> vote(Request.of(Step.DESCRIBE, members))))
                 .thenApply(votes -> {
                     SortedSet<String> names = new TreeSet<>();
-                    votes.forEach(each -> names.addAll(each.roll().cells().keySet()));
+                    votes.forEach(each -> names.addAll(each.metadata().cells().keySet()));
                     return names;
                 });
     }
@@ -254,7 +254,7 @@ final class Proposer {
                         request,
                         replies -> isGrantedByMajority(members, replies) || isOvertaken(replies))
                 .thenApply(replies -> {
-                    replies.values().forEach(each -> learn(each.roll().membership()));
+                    replies.values().forEach(each -> learn(each.metadata().membership()));
                     if (isGrantedByMajority(members, replies.values())) {
                         return replies.values().stream()
                                 .filter(Reply::isGranted)
@@ -272,7 +272,7 @@ final class Proposer {
         Set<Long> voterIds = new HashSet<>();
         for (Reply each : replies) {
             if (each.isGranted()) {
-                voterIds.add(each.roll().incarnation());
+                voterIds.add(each.metadata().incarnation());
             }
         }
         return isMajorityOf.test(members, voterIds);
@@ -291,7 +291,7 @@ final class Proposer {
                         .send(
                                 each,
                                 Request.of(Step.DESCRIBE, Membership.NONE),
-                                reply -> learn(reply.roll().membership()));
+                                reply -> learn(reply.metadata().membership()));
             }
         }
     }
@@ -327,7 +327,7 @@ final class Proposer {
 
     private static List<Membership> memberships(Collection<Reply> replies) {
         return replies.stream()
-                .map(each -> each.roll().membership())
+                .map(each -> each.metadata().membership())
                 .filter(Membership::exists)
                 .toList();
     }

@@ -224,9 +224,9 @@ public final class Quorum implements AutoCloseable {
         List<Member> members = new ArrayList<>();
         Set<Long> votes = new HashSet<>();
         replies.forEach((place, reply) -> {
-            proposer.learn(reply.roll().membership());
+            proposer.learn(reply.metadata().membership());
             members.add(new Member(place, reply.isGranted() ? null : reply.trouble()));
-            votes.add(reply.roll().incarnation());
+            votes.add(reply.metadata().incarnation());
         });
         // Ask again if the replies have revealed a newer membership.
         return proposer.known().equals(asked)

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  *   <li>The new membership is decided, and sent to a majority of its members.
  * </ol>
  *
- * <p>A wiped store rejoins as a new member at the same address. Each reply has the member's {@link Roll}, with its id
+ * <p>A wiped store rejoins as a new member at the same address. Each reply has the member's {@link MemberMetadata}, with its id
  * and the membership that it knows. {@code ENLIST} gives a store its id (<i>incarnation</i>). {@code DESCRIBE} asks for
  * the roll, and announces the membership of the request, unless that is {@code NONE}. A <i>place</i> is the address of
  * a store.
@@ -47,7 +47,7 @@ final class Reconfiguration {
         return fromAll(places, Request.of(Step.ENLIST, Membership.NONE)).thenCompose(replies -> {
             Membership first = Membership.first(addEnlisted(new TreeMap<>(), replies));
             for (Reply each : replies.values()) {
-                Membership there = each.roll().membership();
+                Membership there = each.metadata().membership();
                 if (there.exists() && !there.equals(first)) {
                     return current().thenApply(now -> checkSame(now, places));
                 }
@@ -80,7 +80,7 @@ final class Reconfiguration {
     private CompletableFuture<Membership> changeFrom(Membership now, List<String> admitted, List<String> removed) {
         return fromAll(admitted, Request.of(Step.ENLIST, Membership.NONE)).thenCompose(replies -> {
             replies.forEach((place, reply) -> {
-                Membership there = reply.roll().membership();
+                Membership there = reply.metadata().membership();
                 if (there.exists() && there.quorum() != now.quorum()) {
                     throw new QuorumException(place + " belongs to another quorum; name an empty store");
                 }
@@ -101,7 +101,7 @@ final class Reconfiguration {
     }
 
     private static SortedMap<String, Long> addEnlisted(SortedMap<String, Long> members, Map<String, Reply> enlisted) {
-        enlisted.forEach((place, reply) -> members.put(place, reply.roll().incarnation()));
+        enlisted.forEach((place, reply) -> members.put(place, reply.metadata().incarnation()));
         if (members.isEmpty()) {
             throw new QuorumException("no member would be left; admit another one first");
         }
@@ -118,7 +118,7 @@ final class Reconfiguration {
      */
     private CompletableFuture<Boolean> checkAlive(Membership joint) {
         Predicate<Collection<Reply>> isAlive = replies -> joint.isMajority(
-                replies.stream().map(each -> each.roll().incarnation()).collect(Collectors.toSet()));
+                replies.stream().map(each -> each.metadata().incarnation()).collect(Collectors.toSet()));
         return rounds.persist(() -> rounds.ask(joint.places(), Request.of(Step.DESCRIBE, Membership.NONE), isAlive)
                 .thenApply(replies -> {
                     if (!isAlive.test(replies.values())) {

@@ -7,7 +7,7 @@ package dev.reknit.runtime.quorum;
  * @param ageMillis how long the member has held the register's value
  * @param trouble why the member cannot vote, as a clause for an error message; empty if it can
  */
-record Reply(Verdict verdict, Roll roll, Register register, long ageMillis, String trouble) {
+record Reply(Verdict verdict, MemberMetadata metadata, Register register, long ageMillis, String trouble) {
     enum Verdict {
         GRANTED,
         /** The member has seen a higher ballot or a newer membership. */
@@ -20,16 +20,16 @@ record Reply(Verdict verdict, Roll roll, Register register, long ageMillis, Stri
 
     static final Reply SILENCE = failed("it does not answer");
 
-    static Reply of(Verdict verdict, Roll roll) {
-        return new Reply(verdict, roll, Register.BLANK, 0, "");
+    static Reply of(Verdict verdict, MemberMetadata metadata) {
+        return new Reply(verdict, metadata, Register.BLANK, 0, "");
     }
 
-    static Reply stranger(Roll roll, String why) {
-        return new Reply(Verdict.STRANGER, roll, Register.BLANK, 0, why);
+    static Reply stranger(MemberMetadata metadata, String why) {
+        return new Reply(Verdict.STRANGER, metadata, Register.BLANK, 0, why);
     }
 
     static Reply failed(String why) {
-        return new Reply(Verdict.FAILED, Roll.EMPTY, Register.BLANK, 0, why);
+        return new Reply(Verdict.FAILED, MemberMetadata.EMPTY, Register.BLANK, 0, why);
     }
 
     boolean isGranted() {

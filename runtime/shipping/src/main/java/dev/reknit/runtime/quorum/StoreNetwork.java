@@ -1,7 +1,7 @@
 package dev.reknit.runtime.quorum;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.internal.Locations;
@@ -73,7 +73,7 @@ final class StoreNetwork implements Network, AutoCloseable {
             return new FolderMemberStore(folder.path().toAbsolutePath().normalize());
         }
         String address = location.text();
-        for (MemberStoreProvider each : Parts.of(MemberStoreProvider.class, loader)) {
+        for (MemberStoreProvider each : Services.of(MemberStoreProvider.class, loader)) {
             if (each.knows(address)) {
                 return each.open(address, loader);
             }

@@ -47,7 +47,7 @@ final class BackupShipper {
     private final Folder folder;
     private final Folder storeFolder;
     private final Site site;
-    private final Tenure tenure;
+    private final ShippingGrant grant;
     private final ShippingSettings settings;
     private final ShippingListener listener;
     private Sweeper sweeper;
@@ -72,14 +72,14 @@ final class BackupShipper {
             Path path,
             Folder storeFolder,
             Site site,
-            Tenure tenure,
+            ShippingGrant grant,
             ShippingSettings settings,
             ShippingListener listener) {
         this.path = path;
         this.folder = new ReadOnlyFolder(path);
         this.storeFolder = storeFolder;
         this.site = site;
-        this.tenure = tenure;
+        this.grant = grant;
         this.settings = settings;
         this.listener = listener;
         sweeper = new Sweeper(site, settings.grace(), listener);
@@ -222,8 +222,8 @@ final class BackupShipper {
 
     /** Throws unless the site confirms the term. */
     private void confirm(Terms.Term currentTerm) throws IOException {
-        if (!tenure.confirm(currentTerm)) {
-            throw new IOException(Tenure.GONE);
+        if (!grant.confirm(currentTerm)) {
+            throw new IOException(ShippingGrant.GONE);
         }
     }
 

@@ -40,7 +40,7 @@ final class Shipper {
     private final PinnedStore store;
     private final Folder folder;
     private final Site site;
-    private final Tenure tenure;
+    private final ShippingGrant grant;
     private final Clock clock;
     private final ShippingListener listener;
     private final @Nullable KeyProvider keys;
@@ -77,14 +77,14 @@ final class Shipper {
     Shipper(
             PinnedStore store,
             Site site,
-            Tenure tenure,
+            ShippingGrant grant,
             Clock clock,
             @Nullable KeyProvider keys,
             ShippingListener listener) {
         this.store = store;
         this.folder = Objects.requireNonNull(store.files());
         this.site = site;
-        this.tenure = tenure;
+        this.grant = grant;
         this.clock = clock;
         this.keys = keys;
         this.listener = listener;
@@ -101,7 +101,7 @@ final class Shipper {
         if (currentTerm == null) {
             generation = null;
             upload = null;
-            currentTerm = tenure.begin(listener);
+            currentTerm = grant.begin(listener);
             term = currentTerm;
         }
         return currentTerm;
@@ -143,9 +143,9 @@ final class Shipper {
             confirm(currentTerm); // A request may have failed because the site was taken over, or is gone.
         }
         if (upload == null) {
-            upload = new Upload(site, folder, ObjectName.STORE, currentTerm.token(), tenure.history(), listener);
+            upload = new Upload(site, folder, ObjectName.STORE, currentTerm.token(), grant.history(), listener);
             lossGuard = new LossGuard(folder, upload, keys);
-            if (tenure.hasUnshippedErasure()) {
+            if (grant.hasUnshippedErasure()) {
                 upload.erased();
             }
         }
@@ -160,8 +160,8 @@ final class Shipper {
         boolean isUnchanged = before != null && before.pin.equals(pin) && lostObjects.isEmpty();
         lastShipped = isUnchanged ? before : send(currentTerm, upload, before, pin, millis);
         position = pin.position();
-        tenure.shipped(position, millis);
-        tenure.shippedErasures(pin.erasures());
+        grant.shipped(position, millis);
+        grant.shippedErasures(pin.erasures());
     }
 
     /**
@@ -217,10 +217,10 @@ final class Shipper {
 
     /** Throws if the term no longer holds, and then drops it, so that the next shipment begins another. */
     private void confirm(Term currentTerm) throws IOException {
-        if (!tenure.confirm(currentTerm)) {
+        if (!grant.confirm(currentTerm)) {
             term = null;
             position = 0;
-            throw new IOException(Tenure.GONE);
+            throw new IOException(ShippingGrant.GONE);
         }
     }
 
@@ -257,7 +257,7 @@ final class Shipper {
         Term currentTerm = term;
         boolean isSent;
         try {
-            isSent = currentTerm == null || tenure.beat(currentTerm, isLast);
+            isSent = currentTerm == null || grant.beat(currentTerm, isLast);
         } catch (IOException e) {
             isSent = false;
         }

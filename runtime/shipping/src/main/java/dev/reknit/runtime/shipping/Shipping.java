@@ -59,7 +59,7 @@ final class Shipping implements ShippingListener {
     private final ShippingSettings settings;
     private final Environment environment;
     private final @Nullable StoreLease lease;
-    private final Tenure tenure;
+    private final ShippingGrant grant;
     private final Shipper shipper;
     /** Whether the store may be opened only if the site is reachable. */
     private final boolean needsSite;
@@ -128,21 +128,21 @@ final class Shipping implements ShippingListener {
         this.environment = environment;
         Folder folder = Objects.requireNonNull(store.files());
         lease = settings.guard().exists() ? new StoreLease(settings.guard(), folder, loader) : null;
-        tenure = new Tenure(
+        grant = new ShippingGrant(
                 site,
                 folder,
                 store.durable(),
                 lease == null ? Terms.Guard.NONE : lease.guard(),
                 settings.heartbeat(site),
                 SystemTime.INSTANCE);
-        tenure.useKeys(settings.keys());
+        grant.useKeys(settings.keys());
         if (settings.maxLossNanos() == 0) {
-            tenure.shipSynchronously();
+            grant.shipSynchronously();
         }
-        shipper = new Shipper(store, site, tenure, environment.clock(), settings.keys(), this);
+        shipper = new Shipper(store, site, grant, environment.clock(), settings.keys(), this);
         // With a loss limit, the site must be reachable at start. Otherwise each restart without the site would
         // increase the possible loss by that limit.
-        needsSite = tenure.isNew() || settings.maxLossNanos() != NO_LOSS_LIMIT;
+        needsSite = grant.isNew() || settings.maxLossNanos() != NO_LOSS_LIMIT;
         backlog = new Backlog(environment.clock());
         meters = new MeterSet(environment.metrics(), name);
         logWorker = worker("log", settings.pause(), this::ship, StoreCode.SHIPPING_INTERRUPTED);
@@ -205,7 +205,7 @@ final class Shipping implements ShippingListener {
 
     private void takeLease(StoreLease configured) throws IOException {
         IoThread.call(() -> {
-            tenure.check(); // A store that was taken over must not keep the lease from its successor.
+            grant.check(); // A store that was taken over must not keep the lease from its successor.
             configured.take();
             return true;
         });
@@ -224,7 +224,7 @@ final class Shipping implements ShippingListener {
                 StoreCode.SHIPPING_CLEANUP_FAILED));
         if (settings.backups() != null) {
             BackupShipper backups = new BackupShipper(
-                    settings.backups(), Objects.requireNonNull(store.files()), site, tenure, settings, this);
+                    settings.backups(), Objects.requireNonNull(store.files()), site, grant, settings, this);
             maintenanceWorkers.add(
                     worker("backups", BACKUP_POLL, () -> shipBackups(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
             Instant started = environment.clock().instant();
@@ -299,7 +299,7 @@ final class Shipping implements ShippingListener {
 
     private void renew(StoreLease held) throws IOException {
         if (!held.renew()) {
-            tenure.check(); // Throws with a more precise message if the takeover is already visible at the site.
+            grant.check(); // Throws with a more precise message if the takeover is already visible at the site.
             throw rejection("another site has its lease");
         }
         signal();
@@ -441,7 +441,7 @@ final class Shipping implements ShippingListener {
         check();
         try {
             IoThread.call(() -> {
-                tenure.beginErasure();
+                grant.beginErasure();
                 return true;
             });
         } catch (IOException e) {

@@ -14,7 +14,7 @@ import dev.reknit.runtime.store.StoreDecorator;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.internal.CopyAudit;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
@@ -86,7 +86,7 @@ public final class ShippingDecorator implements StoreDecorator {
 
     private static void verify(Folder folder, @Nullable KeyProvider keys) {
         Stream.concat(
-                        Verification.of(folder, keys).flaws().stream(),
+                        StoreVerification.of(folder, keys).flaws().stream(),
                         CopyAudit.all().stream().flatMap(each -> each.missingFiles(folder, keys).stream()))
                 .filter(each -> each.kind() == Flaw.Kind.DAMAGED)
                 .findFirst()

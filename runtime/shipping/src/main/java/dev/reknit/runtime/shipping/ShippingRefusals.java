@@ -5,7 +5,7 @@ import dev.reknit.runtime.shipping.Terms.Term;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.store.internal.History;
 
-/** Words the errors by which a {@link Tenure} stops a store from shipping to a site, each with its remedy. */
+/** Words the errors by which a {@link ShippingGrant} stops a store from shipping to a site, each with its remedy. */
 final class ShippingRefusals {
     private final String folder;
     private final Site site;
@@ -57,7 +57,7 @@ final class ShippingRefusals {
                 null);
     }
 
-    /** Returns only the message, because the store's {@link Ticket} records it too. */
+    /** Returns only the message, because the store's {@link ShippingGrantFile} records it too. */
     String whyTakenOver(Term by) {
         return "The store in " + folder + " rejects writes: " + by.holder()
                 + (by.isTakeover() ? " has taken over" : ", of which this is an older copy, has advanced")

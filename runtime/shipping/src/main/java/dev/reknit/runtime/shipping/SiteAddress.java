@@ -1,6 +1,6 @@
 package dev.reknit.runtime.shipping;
 
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
@@ -29,7 +29,7 @@ public record SiteAddress(URI uri, Map<String, String> parameters) {
             return () -> new FolderSite(folder.path().toAbsolutePath().normalize());
         }
         String scheme = ((Location.Remote) location).scheme();
-        for (SiteProvider each : Parts.of(SiteProvider.class, loader)) {
+        for (SiteProvider each : Services.of(SiteProvider.class, loader)) {
             if (each.scheme().equalsIgnoreCase(scheme)) {
                 SiteAddress parsed = parse(location.text(), each.parameters());
                 return () -> each.open(parsed);

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The <i>site</i> is the storage to which the <i>primary</i> ships its store, and the repositories with its backups;
  * each of these is a <i>cargo</i>. It retains several states of the store, called <i>generations</i>, each of which
  * begins with an <i>index</i> of the files. The primary ships during a {@linkplain Terms term}, whose number is its
- * <i>token</i>, and writes a heartbeat meanwhile. A {@link Ticket} in the primary's folder says which terms are its
+ * <i>token</i>, and writes a heartbeat meanwhile. A {@link ShippingGrantFile} in the primary's folder says which terms are its
  * own. A term's <i>guard</i> names the quorum whose lease the primary needs, if any. A takeover has these steps:
  *
  * <ol>
@@ -182,11 +182,11 @@ public final class Standby implements AutoCloseable {
      */
     public long reach(Folder primaryFolder) {
         return perform("read the position of " + primaryFolder, () -> {
-            Ticket ticket = Ticket.in(primaryFolder);
-            if (!ticket.owns(terms.read(ticket.token()))) {
+            ShippingGrantFile shippingGrantFile = ShippingGrantFile.in(primaryFolder);
+            if (!shippingGrantFile.owns(terms.read(shippingGrantFile.token()))) {
                 throw new IOException("that store was not shipped there; name the site that its ship.to names");
             }
-            long cut = terms.cutAfter(ticket.token());
+            long cut = terms.cutAfter(shippingGrantFile.token());
             boolean wasTakenOver = cut >= 0;
             return wasTakenOver ? cut : requireShipped(storeDownload.latest()).position();
         });
@@ -333,7 +333,7 @@ public final class Standby implements AutoCloseable {
         if (last == null) {
             return null;
         }
-        boolean isShippingStore = !isStandby(folder) && Ticket.in(folder).owns(last);
+        boolean isShippingStore = !isStandby(folder) && ShippingGrantFile.in(folder).owns(last);
         return isShippingStore ? null : last;
     }
 
@@ -400,7 +400,7 @@ public final class Standby implements AutoCloseable {
     }
 
     private Term takeoverTerm(Term last, Folder folder) {
-        return new Term(last.token() + 1, claim, /* isTakeover= */ true, Tenure.holder(folder), last.guard());
+        return new Term(last.token() + 1, claim, /* isTakeover= */ true, ShippingGrant.holder(folder), last.guard());
     }
 
     /** Begins a new history at a fetched state, first at the site and then in the folder. */
@@ -413,7 +413,7 @@ public final class Standby implements AutoCloseable {
         history.saveIn(folder);
         copyHolderMetadata(folder, term, state);
         // The new ticket makes the takeover's term the folder's own, so that the store may ship to this site.
-        Ticket.NONE.holding(term, site, history).saveIn(folder);
+        ShippingGrantFile.NONE.holding(term, site, history).saveIn(folder);
         release(folder);
     }
 
@@ -522,7 +522,7 @@ public final class Standby implements AutoCloseable {
     /** Returns the address of the site that a store was last shipped to; empty if there is none, or it is unknown. */
     public static String siteOf(Folder store) {
         try {
-            return Ticket.in(store).site();
+            return ShippingGrantFile.in(store).site();
         } catch (IOException damaged) {
             return "";
         }
@@ -537,22 +537,22 @@ public final class Standby implements AutoCloseable {
      */
     @SuppressWarnings("exports")
     public static void recordSeen(Folder target, long ownEnd, List<CopyInfo> copies) throws IOException {
-        Ticket ticket;
+        ShippingGrantFile shippingGrantFile;
         try {
-            ticket = Ticket.in(target);
+            shippingGrantFile = ShippingGrantFile.in(target);
         } catch (IOException damaged) {
-            ticket = Ticket.NONE;
+            shippingGrantFile = ShippingGrantFile.NONE;
         }
-        Map<Long, Long> seen = new HashMap<>(Objects.requireNonNullElse(ticket.seen(), Map.of()));
-        boolean wasShipped = ticket.token() != 0;
+        Map<Long, Long> seen = new HashMap<>(Objects.requireNonNullElse(shippingGrantFile.seen(), Map.of()));
+        boolean wasShipped = shippingGrantFile.token() != 0;
         if (wasShipped) {
             long ownHistory = History.isUnknown(target)
-                    ? ticket.history()
+                    ? shippingGrantFile.history()
                     : History.of(target).id();
             seen.merge(ownHistory, ownEnd, Math::max);
         }
         copies.forEach(each -> seen.merge(each.history().id(), each.lastRecord(), Math::max));
-        ticket.withSeen(seen).saveIn(target);
+        shippingGrantFile.withSeen(seen).saveIn(target);
     }
 
     // ---- Common steps

@@ -4,7 +4,7 @@ import dev.reknit.runtime.store.Checksummed;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.StoreLayout;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -43,7 +43,7 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
      * such a journal behind if it is started on a new disk and then rejected.
      */
     private static boolean isUnused(Folder folder) throws IOException {
-        return folder.list().stream().allMatch(each -> StoreLayout.isOwn(each) && !each.equals(Ticket.FILE))
+        return folder.list().stream().allMatch(each -> StoreLayout.isOwn(each) && !each.equals(ShippingGrantFile.FILE))
                 && hasNoRecords(folder);
     }
 
@@ -51,7 +51,7 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
         if (folder.list().stream().filter(StoreLayout::isData).count() > 1) {
             return false; // An empty journal has a single file.
         }
-        Verification found = Verification.of(folder);
+        StoreVerification found = StoreVerification.of(folder);
         return found.last() == 0 && found.flaws().isEmpty() && found.snapshots().isEmpty();
     }
 

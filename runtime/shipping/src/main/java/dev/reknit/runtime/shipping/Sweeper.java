@@ -79,7 +79,7 @@ final class Sweeper {
      * Verifies the objects of a generation, and deletes obsolete objects. This is safe even if newer generations have
      * been shipped since, because no later index uses an object that this generation has made obsolete.
      *
-     * @param current a generation that was {@linkplain Tenure#confirm confirmed}
+     * @param current a generation that was {@linkplain ShippingGrant#confirm confirmed}
      * @return the generation's objects that are missing or damaged; nothing was deleted if there are any
      */
     Set<String> sweep(Upload.Generation current, long now) throws IOException {

@@ -32,7 +32,7 @@ final class Terms {
     /**
      * One term.
      *
-     * @param claim a random id, which is also recorded in the {@link Ticket} of the term's store
+     * @param claim a random id, which is also recorded in the {@link ShippingGrantFile} of the term's store
      * @param holder a description of the process
      * @param guard the lease that the holder needs
      */

@@ -219,7 +219,7 @@ final class QuorumSchedule {
             store.downUntil = world.nanoTime() + draw(800) * MS;
         } else if (latest().has(store.incarnation()) && (isAliveWithout(store) || draw(20) == 0)) {
             count("wipes");
-            Roll blank = new Roll(store.incarnation(), Membership.NONE, new TreeMap<>());
+            MemberMetadata blank = new MemberMetadata(store.incarnation(), Membership.NONE, new TreeMap<>());
             store.cells.clear();
             if (defect == Defect.WIPED_MEMBER_COUNTS) {
                 store.cells.put(0L, blank.bytes());
@@ -249,7 +249,7 @@ final class QuorumSchedule {
     private boolean isLastChangeUntold() {
         return acknowledgedEpoch < latest().epoch()
                 && world.stores.values().stream()
-                        .noneMatch(each -> each.roll().membership().equals(latest()));
+                        .noneMatch(each -> each.metadata().membership().equals(latest()));
     }
 
     private boolean isAliveWithout(SimulatedWorld.Cells wiped) {

@@ -116,12 +116,12 @@ final class SimulatedWorld implements Network, Clock, Scheduler {
         long downUntil;
 
         long incarnation() {
-            return roll().incarnation();
+            return metadata().incarnation();
         }
 
-        Roll roll() {
+        MemberMetadata metadata() {
             try {
-                return cells.containsKey(0L) ? Roll.of(cells.get(0L)) : Roll.EMPTY;
+                return cells.containsKey(0L) ? MemberMetadata.of(cells.get(0L)) : MemberMetadata.EMPTY;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

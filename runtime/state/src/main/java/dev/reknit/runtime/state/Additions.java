@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.codecs.MapCodec;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -58,7 +58,7 @@ public final class Additions {
     /** The positions of the collection's entries that have no match in the copy. */
     private final List<Integer> added = new ArrayList<>();
 
-    private Additions(Saved<?, ?> copy) {
+    private Additions(SavedContents<?, ?> copy) {
         before = new Contents(copy);
         now = new Contents(copy.copyAgain());
     }
@@ -69,7 +69,7 @@ public final class Additions {
     }
 
     /** Reports the additions to an object since it was copied, if it is a plain collection. */
-    public static void report(Saved<?, ?> copy, WrittenValues to) {
+    public static void report(SavedContents<?, ?> copy, WrittenValues to) {
         if (!isPlainCollection(copy.object())) {
             return;
         }
@@ -159,7 +159,7 @@ public final class Additions {
         private final @Nullable Object[] keys;
         private final @Nullable Object @Nullable [] values;
 
-        Contents(Saved<?, ?> saved) {
+        Contents(SavedContents<?, ?> saved) {
             if (saved.contents() instanceof MapCodec.Entries entries) {
                 keys = entries.keys();
                 values = entries.values();

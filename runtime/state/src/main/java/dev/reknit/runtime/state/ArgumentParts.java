@@ -44,7 +44,7 @@ public final class ArgumentParts {
                 || scope.listener() != null
                 || scope.hasCopied(argument)
                 || scope.hasTouched(argument)
-                || log.births.mayBeReplayed()) {
+                || log.newObjects.mayBeReplayed()) {
             return;
         }
         ArgumentParts parts = log.scopes().argumentParts;

@@ -41,7 +41,7 @@ public final class ArrayLog {
 
     /** Called after woven code has created an array, or has received a new one from the JDK. */
     public static void created(Object array, UndoLog log) {
-        if (!log.births.mayBeReplayed()) { // A stored hash includes the entries of new arrays.
+        if (!log.newObjects.mayBeReplayed()) { // A stored hash includes the entries of new arrays.
             log.arrays().created(array);
         }
     }
@@ -131,7 +131,7 @@ public final class ArrayLog {
             if (each != null && each.getClass().isArray()) {
                 all(each, log);
             } else {
-                UndoLog.reach(CopyRules.hasWovenLibraries ? references : null, each, log);
+                UndoLog.copyRead(CopyRules.hasWovenLibraries ? references : null, each, log);
             }
         }
     }
@@ -187,7 +187,7 @@ public final class ArrayLog {
      * which {@code ElementUndo} pops in reverse order.
      */
     private static void logElement(Object array, int index, UndoLog log) {
-        log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 2);
+        log.beginEntry(/* moreReferences= */ 2, /* moreNumbers= */ 2);
         if (array instanceof Object[] references) {
             log.put(references[index]);
             log.put(0L);
@@ -197,15 +197,15 @@ public final class ArrayLog {
         }
         log.put(array);
         log.put((long) index);
-        log.end(ELEMENT);
+        log.endEntry(ELEMENT);
     }
 
     /** Logs the references {@code copy, array}. */
     static void logWhole(Object array, UndoLog log) {
-        log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 0);
+        log.beginEntry(/* moreReferences= */ 2, /* moreNumbers= */ 0);
         log.put(copyOf(array));
         log.put(array);
-        log.end(WHOLE);
+        log.endEntry(WHOLE);
         log.arrays().copied(array);
     }
 

@@ -5,7 +5,7 @@ import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.InternalsCodec;
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.io.Serializable;
 import java.lang.reflect.Field;
@@ -86,7 +86,7 @@ public final class CarriedObjects {
         boolean isComplete = true;
         for (Codec<?, ?> each : PartLayout.of(object).codecs()) {
             if (each != InternalsCodec.INSTANCE) {
-                Saved<?, ?> contents = Saved.read(each, object, /* isPart= */ false);
+                SavedContents<?, ?> contents = SavedContents.read(each, object, /* isPart= */ false);
                 isComplete &= contents != null;
                 if (contents != null) {
                     contents.references(Codec.References.to(to));

@@ -41,7 +41,7 @@ public interface ChangedObjects {
     }
 
     /** Like {@link #copied(Object)}, for all objects of one snapshot. */
-    default void copied(Several all) {
+    default void copied(UndoGroup all) {
         all.forEach(this::copied);
     }
 

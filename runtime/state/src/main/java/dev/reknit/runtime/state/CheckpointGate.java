@@ -120,7 +120,7 @@ public final class CheckpointGate {
      *
      * @param self the receiver; a call without one is not guarded
      * @param arguments the arguments that may need a copy. Null if they are not rolled back, and the body itself
-     *     {@linkplain UndoLog#meet passes them} to the log
+     *     {@linkplain UndoLog#copyArgument passes them} to the log
      * @throws dev.reknit.StateCaptureException if an object cannot be captured; nothing has changed, and the body must
      *     not run
      * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock
@@ -145,7 +145,7 @@ public final class CheckpointGate {
     }
 
     private static boolean locksForQuery(Object self, CheckpointPlan plan) {
-        Residence shared = InstanceLock.of(self).residence();
+        CrossProcessLock shared = InstanceLock.of(self).crossProcessLock();
         return shared != null && shared.locksForQuery(plan.method().method().getReturnType());
     }
 
@@ -167,7 +167,7 @@ public final class CheckpointGate {
         if (log.isBusy()) {
             return Scope.UNGUARDED;
         }
-        HeldLocks unit = log.unit();
+        HeldLocks unit = log.transaction();
         InstanceLock lock = InstanceLock.of(self);
         if (unit != null) {
             unit.beforeNestedCall(self, lock, plan.site());
@@ -250,7 +250,7 @@ public final class CheckpointGate {
         }
         ScopeHeadroom.require();
         unit.setLockTimeoutIfAbsent(plan.lockNanos());
-        boolean beginsTransaction = log.unit() != unit;
+        boolean beginsTransaction = log.transaction() != unit;
         if (beginsTransaction) {
             refuseIfNested(log, plan);
             log.beginTransaction(unit);

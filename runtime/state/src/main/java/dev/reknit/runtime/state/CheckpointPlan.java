@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejects the results that cause a rollback
  * @param arguments whether the arguments are rolled back as well
  * @param readOnly whether a call that changes anything is rejected
- * @param answer {@code SAFE} if a call waits until the changes that it may have read are durable. The other values
+ * @param readDurability {@code SAFE} if a call waits until the changes that it may have read are durable. The other values
  *     name the reason why it does not
  * @param lockNanos how long an atomic method waits for the lock of an object
  * @param layouts the fields that a scope copies, for each class
@@ -52,7 +52,7 @@ record CheckpointPlan(
         ResultTest rejects,
         boolean arguments,
         boolean readOnly,
-        Answer answer,
+        ReadDurability readDurability,
         long lockNanos,
         CaptureLayouts layouts,
         boolean hasUseBarriers,
@@ -89,7 +89,7 @@ record CheckpointPlan(
                 resultsToRollBack(method, atomic.rollBackFailedResult()),
                 atomic.arguments(),
                 /* readOnly= */ false,
-                Answer.SAFE,
+                ReadDurability.SAFE,
                 Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
                 new CaptureLayouts(lookup),
                 ThreadWrites.hasUseBarriers(lookup.lookupClass()),
@@ -109,7 +109,7 @@ record CheckpointPlan(
                 resultsToRollBack(method, journaled.rollBackFailedResult()),
                 ofClass.arguments(),
                 /* readOnly= */ false,
-                Answer.JOURNALED,
+                ReadDurability.JOURNALED,
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
                 ThreadWrites.hasUseBarriers(lookup.lookupClass()),
@@ -128,7 +128,7 @@ record CheckpointPlan(
                 resultsToRollBack(method, checkpointed.rollBackFailedResult()),
                 checkpointed.arguments(),
                 checkpointed.readOnly(),
-                answerOfCheckpointed(method),
+                readDurabilityOfCheckpointed(method),
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
                 ThreadWrites.hasUseBarriers(lookup.lookupClass()),
@@ -144,7 +144,7 @@ record CheckpointPlan(
                 (self, result) -> false,
                 withArguments,
                 /* readOnly= */ false,
-                Answer.JOURNALED, // An attempt does not wait; it is as durable as its call.
+                ReadDurability.JOURNALED, // An attempt does not wait; it is as durable as its call.
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
                 ThreadWrites.hasUseBarriers(lookup.lookupClass()),
@@ -171,11 +171,11 @@ record CheckpointPlan(
     }
 
     /** Only a method with its own {@code @Checkpointed} waits, not one that has it from its class. */
-    private static Answer answerOfCheckpointed(GuardedMethod method) {
+    private static ReadDurability readDurabilityOfCheckpointed(GuardedMethod method) {
         if (method.isOfMethod(Checkpointed.class)) {
-            return Answer.SAFE;
+            return ReadDurability.SAFE;
         }
-        return method.method().getReturnType() == void.class ? Answer.VOID : Answer.VALUE;
+        return method.method().getReturnType() == void.class ? ReadDurability.VOID : ReadDurability.VALUE;
     }
 
     /** Builds the test for a result that counts as a failure, asks for a retry, or is not accepted. */
@@ -208,7 +208,7 @@ record CheckpointPlan(
                 rejects,
                 /* arguments= */ false,
                 /* readOnly= */ false,
-                Answer.SAFE,
+                ReadDurability.SAFE,
                 defaultLockTimeout,
                 layouts,
                 hasUseBarriers,
@@ -225,7 +225,7 @@ record CheckpointPlan(
                 ofSelf,
                 arguments,
                 readOnly,
-                answer,
+                readDurability,
                 lockNanos,
                 layouts,
                 hasUseBarriers,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #handedOut}, if it returns an untracked object.
  *   <li>{@link #committed}, unless it was rolled back, is read-only, or has logged nothing.
  *   <li>{@link #leaving}, before it releases the lock.
- *   <li>If it has committed within a call on another object: {@link #takenBack} if that call is rolled back, and
+ *   <li>If it has committed within a call on another object: {@link #rolledBack} if that call is rolled back, and
  *       {@link #settled} in either case.
  * </ol>
  *
@@ -40,7 +40,7 @@ public interface CommitListener {
     void committed(UndoLog log, int from, boolean settled);
 
     /**
-     * Like {@link #committed}, for a {@linkplain UndoLog#beginRepeatable replayable} call that is nested in another
+     * Like {@link #committed}, for a {@linkplain UndoLog#beginReplayable replayable} call that is nested in another
      * call on the object. The outer call will report these changes again.
      *
      * @param settled true if no scope on another object encloses the calls
@@ -64,7 +64,7 @@ public interface CommitListener {
      * Called when an enclosing scope rolls back a call that was {@linkplain #committed reported}. Runs on the calling
      * thread, without the object's lock. Must not throw.
      */
-    void takenBack();
+    void rolledBack();
 
     /**
      * Called before a thread that has no call open on the object waits for its lock. An exception reaches the caller,
@@ -88,11 +88,11 @@ public interface CommitListener {
 
     /**
      * Called when an outermost call on the object, or a transaction, is about to release the object's lock.
-     * {@code answer} says whether the caller then waits for earlier calls to become durable. Must not block.
+     * {@code readDurability} says whether the caller then waits for earlier calls to become durable. Must not block.
      *
      * @param site the method that was called; null for a transaction
      */
-    default void leaving(Answer answer, @Nullable Site site) {}
+    default void leaving(ReadDurability readDurability, @Nullable Site site) {}
 
     /**
      * Called when a call returns an untracked object that may be a part of the state. Runs with the object's lock held.
@@ -155,7 +155,7 @@ public interface CommitListener {
     }
 
     /** Returns the change tracker of the object's state, or null if it has none. */
-    default @Nullable Keeper keeper() {
+    default @Nullable ChangeTracker changeTracker() {
         return null;
     }
 }

@@ -122,7 +122,7 @@ public final class CopyRules {
     public static boolean isOfWovenLibrary(@Nullable Object object) {
         return hasWovenLibraries
                 && object instanceof Marked marked
-                && (marked.reknit$mark() == Keeper.OF_LIBRARY || Libraries.isWovenLibrary(object.getClass()));
+                && (marked.reknit$mark() == ChangeTracker.OF_LIBRARY || Libraries.isWovenLibrary(object.getClass()));
     }
 
     /**

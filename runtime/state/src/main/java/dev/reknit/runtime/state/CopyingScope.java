@@ -223,10 +223,10 @@ abstract class CopyingScope extends Scope {
 
     /** Copies an untracked object that code has read, unless this call needs no copy of it. */
     void copyOnRead(Object object, @Nullable Object holder) {
-        if (object instanceof Record && isImmutableRecord(object) && !log.births.mayBeReplayed()) {
+        if (object instanceof Record && isImmutableRecord(object) && !log.newObjects.mayBeReplayed()) {
             return;
         }
-        HeldLocks unit = log.unit();
+        HeldLocks unit = log.transaction();
         if (unit != null && unit.skipsCopiesOnRead && depth == 0) {
             return;
         }
@@ -273,7 +273,7 @@ abstract class CopyingScope extends Scope {
     void reachTransient(Object holder, Object value) {
         readsTransient = !CopyRules.isCopied(value) || !Declarations.isOwned(value, holder);
         try {
-            UndoLog.reach(holder, value, log);
+            UndoLog.copyRead(holder, value, log);
         } finally {
             readsTransient = false;
         }
@@ -346,9 +346,9 @@ abstract class CopyingScope extends Scope {
     }
 
     private void logSnapshot(GraphSnapshot snapshot) {
-        log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
+        log.beginEntry(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(snapshot);
-        log.end(SnapshotUndo.SNAPSHOT);
+        log.endEntry(SnapshotUndo.SNAPSHOT);
     }
 
     // ---- the snapshots of enclosing scopes

@@ -24,13 +24,13 @@ public final class EntryCursor {
     public EntryCursor(UndoLog log, int from) {
         this.log = log;
         this.from = from;
-        position = log.mark();
+        position = log.endPosition();
         firstNumber = log.numbersDone();
     }
 
     /** Returns the object that the newest entry changes, without allocating a cursor. */
     public static @Nullable Object changedByLast(UndoLog log) {
-        Object first = log.references[EntryStack.firstReference(log.read(log.mark(), log.numbersDone()))];
+        Object first = log.references[EntryStack.firstReference(log.read(log.endPosition(), log.numbersDone()))];
         return log.takeUndo().changed(first, log.peekReference());
     }
 
@@ -95,7 +95,7 @@ public final class EntryCursor {
         return log.takeUndo();
     }
 
-    /** Returns the {@linkplain Births birth} of the changed object. Of the entries for fields, only the oldest shows it. */
+    /** Returns the {@linkplain NewObjects birth} of the changed object. Of the entries for fields, only the oldest shows it. */
     public long birth() {
         if (isOfFields()) {
             return log.numbers[endOfNumbers - 2];

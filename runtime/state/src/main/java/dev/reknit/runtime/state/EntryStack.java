@@ -93,7 +93,7 @@ abstract class EntryStack {
      * @param moreNumbers the number of numbers that will be added
      * @throws OutOfMemoryError if the log cannot grow; it is unchanged then
      */
-    public final void begin(int moreReferences, int moreNumbers) {
+    public final void beginEntry(int moreReferences, int moreNumbers) {
         referenceCursor = referencesDone;
         numberCursor = numbersDone;
         // Each array needs one more slot, for the Undo or the start.
@@ -120,7 +120,7 @@ abstract class EntryStack {
     }
 
     /** Ends the entry. Its last reference is the {@link Undo}; its last number packs its start in both arrays. */
-    public final void end(Undo undo) {
+    public final void endEntry(Undo undo) {
         if (references[referenceCursor] != undo) { // Often still there; see clearAllButUndos.
             references[referenceCursor] = undo;
         }
@@ -253,7 +253,7 @@ abstract class EntryStack {
     // ---- queries
 
     /** Returns the position at which the next entry begins. It is unrelated to the mark of a part. */
-    public final int mark() {
+    public final int endPosition() {
         return referencesDone;
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * rollback that ends with {@link RestoreFailure}s has not failed in this sense. Each undo log has one instance.
  *
  * <p>The remaining entries pass to the enclosing scopes, none of which can commit until one has rolled them back. A
- * durable object whose lock is released before that is {@linkplain Keeper#rollbackFailed abandoned}. Only reporting
+ * durable object whose lock is released before that is {@linkplain ChangeTracker#rollbackFailed abandoned}. Only reporting
  * depends on free heap, and the thread's next call repeats it if necessary.
  */
 final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
@@ -97,7 +97,7 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
         if (scope.depth == 0) {
             cause = null;
         }
-        HeldLocks unit = log.unit();
+        HeldLocks unit = log.transaction();
         CommitListener listener = scope.listener();
         // The enclosing scope of a replicated call publishes its effects before it commits.
         boolean exposesState = listener != null && unit == null && (scope.heldBefore == 0 || listener.isReplicated());
@@ -126,12 +126,12 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
 
     @Override
     public void accept(InstanceLock lock) {
-        abandon(lock.keeper());
+        abandon(lock.changeTracker());
     }
 
     @Override
     public void changed(Object object) {
-        abandon(Keeper.of(object));
+        abandon(ChangeTracker.of(object));
     }
 
     @Override
@@ -141,12 +141,12 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
 
     /** Ignores a snapshot, which does not show that its objects have changed. */
     @Override
-    public void copied(Several all) {}
+    public void copied(UndoGroup all) {}
 
-    private static void abandon(@Nullable Keeper keeper) {
+    private static void abandon(@Nullable ChangeTracker tracker) {
         try {
-            if (keeper != null) {
-                keeper.rollbackFailed();
+            if (tracker != null) {
+                tracker.rollbackFailed();
             }
         } catch (VirtualMachineError exhausted) {
             // The keeper stops saving before it allocates.

@@ -70,7 +70,7 @@ public final class FieldWriters {
     /** Called before an object's fields are logged. Returns its new {@code own} bits. */
     public static int saving(Tracked object, long stamp, int own, int plain, int writer, UndoLog log) {
         if (!log.isOfOutermostCall(stamp)) {
-            if (log.unit() != null) {
+            if (log.transaction() != null) {
                 ReadLog.writing(object, log);
             }
             if (ScopeSlot.hasWriteGuards) {
@@ -89,7 +89,7 @@ public final class FieldWriters {
             earlier = new IdentityHashMap<>();
         }
         Earlier before = earlier.get(object);
-        earlier.put(object, new Earlier(before == null ? plain : plain | before.fields, log.mark()));
+        earlier.put(object, new Earlier(before == null ? plain : plain | before.fields, log.endPosition()));
     }
 
     private static boolean isOtherThread(int writer) {
@@ -129,7 +129,7 @@ public final class FieldWriters {
         own = 0;
         isInspecting = inspects;
         FieldsUndo.undo(object, level, loggedStamp, log);
-        return (own & foreign) == 0 || log.births.isTemporary(object, loggedStamp) ? null : object;
+        return (own & foreign) == 0 || log.newObjects.isTemporary(object, loggedStamp) ? null : object;
     }
 
     /** Begins to undo the entry of an object, and returns the object's new stamp. */
@@ -145,7 +145,7 @@ public final class FieldWriters {
     }
 
     private boolean isForeign(long stamp) {
-        return stamp != 0 && !log.epochs().isOwn(Births.epochOf(stamp));
+        return stamp != 0 && !log.epochs().isOwn(NewObjects.epochOf(stamp));
     }
 
     /**

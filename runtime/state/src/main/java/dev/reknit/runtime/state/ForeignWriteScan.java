@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports the changes that a call has made to the state of a durable object that it has not locked. For example, a
  * method of a cart may set a field of a product in a durable catalogue. That write is in the {@link UndoLog}, but no
- * commit of the catalogue reads it there. So this class scans the log, and notifies the catalogue's {@linkplain Keeper
+ * commit of the catalogue reads it there. So this class scans the log, and notifies the catalogue's {@linkplain ChangeTracker
  * change tracker}.
  */
 final class ForeignWriteScan {
@@ -22,14 +22,14 @@ final class ForeignWriteScan {
             @Override
             public void changed(Object object) {
                 if (isWatched(object) && log.scopes().isForeign(object)) {
-                    Keeper.written((Marked) object);
+                    ChangeTracker.written((Marked) object);
                 }
             }
 
             @Override
             public void changed(Object collection, @Nullable Object key) {
                 if (isWatched(collection) && log.scopes().isForeign(collection)) {
-                    Keeper.written((Marked) collection, key);
+                    ChangeTracker.written((Marked) collection, key);
                 }
             }
         });
@@ -42,13 +42,13 @@ final class ForeignWriteScan {
      */
     static List<Runnable> prepareRollback(UndoLog log, int from) {
         List<Runnable> reports = new ArrayList<>();
-        Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
+        Set<@Nullable ChangeTracker> trackers = Collections.newSetFromMap(new IdentityHashMap<>(0));
         log.changedSince(from, new ChangedObjects() {
             @Override
             public void changed(Object object) {
                 if (log.scopes().isForeign(object)) {
                     reports.add(() -> reportIfWatched((Marked) object));
-                    keepers.add(Keeper.of(object));
+                    trackers.add(ChangeTracker.of(object));
                 }
             }
 
@@ -56,13 +56,13 @@ final class ForeignWriteScan {
             public void changed(Object collection, @Nullable Object key) {
                 if (log.scopes().isForeign(collection)) {
                     reports.add(() -> reportIfWatched((Marked) collection, key));
-                    keepers.add(Keeper.of(collection));
+                    trackers.add(ChangeTracker.of(collection));
                 }
             }
         });
-        for (Keeper each : keepers) {
+        for (ChangeTracker each : trackers) {
             if (each != null) {
-                log.afterwards(each::takenBack); // Reports the rollback once the outermost scope has ended.
+                log.afterwards(each::rolledBack); // Reports the rollback once the outermost scope has ended.
             }
         }
         return reports;
@@ -75,13 +75,13 @@ final class ForeignWriteScan {
 
     private static void reportIfWatched(Marked object) {
         if (object.reknit$mark() < 0) {
-            Keeper.written(object);
+            ChangeTracker.written(object);
         }
     }
 
     private static void reportIfWatched(Marked collection, @Nullable Object key) {
         if (collection.reknit$mark() < 0) {
-            Keeper.written(collection, key);
+            ChangeTracker.written(collection, key);
         }
     }
 }

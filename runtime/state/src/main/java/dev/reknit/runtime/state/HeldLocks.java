@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All transactions lock the objects that are known at the start in the same order, which prevents deadlocks among
  * those objects. Other objects are locked on first use. A <i>shared</i> object is one that several processes use; its
- * {@link Residence} locks it against the others.
+ * {@link CrossProcessLock} locks it against the others.
  *
  * <p>The subclass commits, and this class manages the locks:
  *
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * class, {@code heldBefore} is the thread's hold count before a call took the lock; 0 means that the lock is new to the
  * transaction.
  *
- * <p>A {@link Keeper} is the change tracker of one durable object. Other classes call the transaction a <i>unit</i>.
+ * <p>A {@link ChangeTracker} is the change tracker of one durable object. Other classes call the transaction a <i>unit</i>.
  * Not thread-safe.
  *
  * @hidden Internal; not part of the API.
@@ -62,7 +62,7 @@ public abstract class HeldLocks {
     private final List<InstanceLock> locks = new ArrayList<>(4);
 
     /** The keepers of the first {@code indexedLocks} locks. Filled only by {@link #holds}, if the locks are many. */
-    private final Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
+    private final Set<@Nullable ChangeTracker> trackers = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
     private int indexedLocks;
 
@@ -198,17 +198,17 @@ public abstract class HeldLocks {
 
     /** Excludes other processes from consecutive shared objects at once. Returns the size of that group, at least 1. */
     private int reserve(List<Object> objects, int from) {
-        if (InstanceLock.of(objects.get(from)).residence() == null) {
+        if (InstanceLock.of(objects.get(from)).crossProcessLock() == null) {
             return 1;
         }
-        List<Residence> shared = new ArrayList<>(objects.size() - from);
+        List<CrossProcessLock> shared = new ArrayList<>(objects.size() - from);
         for (int i = from; i < objects.size(); i++) {
             InstanceLock lock = InstanceLock.of(objects.get(i));
-            Residence residence = lock.residence();
-            if (residence == null || lock.isHeldByCurrentThread() || shared.contains(residence)) {
+            CrossProcessLock crossProcessLock = lock.crossProcessLock();
+            if (crossProcessLock == null || lock.isHeldByCurrentThread() || shared.contains(crossProcessLock)) {
                 break;
             }
-            shared.add(residence);
+            shared.add(crossProcessLock);
         }
         return shared.size() < 2 ? 1 : shared.get(0).reserve(shared, lockTimeoutNanos);
     }
@@ -360,7 +360,7 @@ public abstract class HeldLocks {
      * their owner's lock guards them.
      */
     private static boolean isPlainState(Object object) {
-        return MutableState.mayBeIn(object.getClass()) && !CopyRules.isStable(object) && Keeper.of(object) == null;
+        return MutableState.mayBeIn(object.getClass()) && !CopyRules.isStable(object) && ChangeTracker.of(object) == null;
     }
 
     // ---- releasing locks
@@ -374,7 +374,7 @@ public abstract class HeldLocks {
             if (hasUndoneChanges) {
                 locks.get(i).changed();
             }
-            locks.get(i).notifyLeaving(Answer.SAFE, /* site= */ null);
+            locks.get(i).notifyLeaving(ReadDurability.SAFE, /* site= */ null);
             locks.get(i).leave(/* heldBefore= */ 0);
         }
         locks.clear();
@@ -390,13 +390,13 @@ public abstract class HeldLocks {
      */
     final void releaseSharedFrom(int locksBefore) {
         for (int i = locks.size() - 1; i >= locksBefore; i--) {
-            Residence residence = locks.get(i).residence();
-            if (residence != null && residence.followsSavepoints()) {
+            CrossProcessLock crossProcessLock = locks.get(i).crossProcessLock();
+            if (crossProcessLock != null && crossProcessLock.followsSavepoints()) {
                 InstanceLock lock = locks.remove(i);
-                lock.notifyLeaving(Answer.SAFE, /* site= */ null);
+                lock.notifyLeaving(ReadDurability.SAFE, /* site= */ null);
                 lock.leave(/* heldBefore= */ 0);
-                residence.leaveRolledBack();
-                keepers.clear(); // The later locks have moved, so holds() indexes them again.
+                crossProcessLock.leaveRolledBack();
+                trackers.clear(); // The later locks have moved, so holds() indexes them again.
                 indexedLocks = 0;
             }
         }
@@ -405,8 +405,8 @@ public abstract class HeldLocks {
     /** Returns whether {@link #releaseSharedFrom} would release an object. */
     final boolean hasSharedFrom(int locksBefore) {
         for (int i = locksBefore; i < locks.size(); i++) {
-            Residence residence = locks.get(i).residence();
-            if (residence != null && residence.followsSavepoints()) {
+            CrossProcessLock crossProcessLock = locks.get(i).crossProcessLock();
+            if (crossProcessLock != null && crossProcessLock.followsSavepoints()) {
                 return true;
             }
         }
@@ -431,15 +431,15 @@ public abstract class HeldLocks {
     }
 
     /** Returns whether this transaction holds the lock of a keeper's object. */
-    final boolean holds(Keeper keeper) {
+    final boolean holds(ChangeTracker tracker) {
         if (locks.size() > MAX_LINEAR_SEARCH) {
             while (indexedLocks < locks.size()) {
-                keepers.add(locks.get(indexedLocks++).keeper());
+                trackers.add(locks.get(indexedLocks++).changeTracker());
             }
-            return keepers.contains(keeper);
+            return trackers.contains(tracker);
         }
         for (InstanceLock each : locks) {
-            if (each.keeper() == keeper) {
+            if (each.changeTracker() == tracker) {
                 return true;
             }
         }
@@ -540,6 +540,6 @@ public abstract class HeldLocks {
 
     private @Nullable UndoLog activeLog() {
         UndoLog log = UndoLog.current();
-        return log != null && log.unit() == this ? log : null;
+        return log != null && log.transaction() == this ? log : null;
     }
 }

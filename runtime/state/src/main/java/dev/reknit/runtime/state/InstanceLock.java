@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * lock until it ends.
  *
  * <p>The lock also carries what calls need to know about the object: the {@link CommitListener} of a durable object,
- * the reason why it rejects changes, and its {@link Residence}, which extends the lock to other processes.
+ * the reason why it rejects changes, and its {@link CrossProcessLock}, which extends the lock to other processes.
  *
  * <p>A call uses the lock in this order:
  *
@@ -79,7 +79,7 @@ public final class InstanceLock extends ReentrantLock {
     /** The first pause of a call that gives way. The pauses double, up to {@link #AHEAD_NANOS}. */
     private static final long RESERVED_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** The time limit that {@link Residence#enter} receives for a call outside a transaction. */
+    /** The time limit that {@link CrossProcessLock#enter} receives for a call outside a transaction. */
     private static final long NOT_ATOMIC = -1;
 
     /**
@@ -112,7 +112,7 @@ public final class InstanceLock extends ReentrantLock {
      * Coordinates calls across processes; null unless several processes share the object. Set before the object is
      * published.
      */
-    private transient @Nullable Residence residence;
+    private transient @Nullable CrossProcessLock crossProcessLock;
 
     /** Null until a call has released this lock, or another lock of the object, before its caller has ended. */
     private transient volatile @Nullable WriteHistory history;
@@ -169,8 +169,8 @@ public final class InstanceLock extends ReentrantLock {
         if (listener != null && !isHeldByCurrentThread()) {
             listener.entering(site);
         }
-        if (residence != null && !isHeldByCurrentThread()) {
-            enterShared(residence, object, site);
+        if (crossProcessLock != null && !isHeldByCurrentThread()) {
+            enterShared(crossProcessLock, object, site);
         } else {
             acquireLocally(object, site);
         }
@@ -182,15 +182,15 @@ public final class InstanceLock extends ReentrantLock {
      * {@link #leave}.
      */
     void enterToRead(Object object, Site site) {
-        if (residence != null && !isHeldByCurrentThread()) {
-            residence.enterToRead(() -> acquireLocally(object, site));
+        if (crossProcessLock != null && !isHeldByCurrentThread()) {
+            crossProcessLock.enterToRead(() -> acquireLocally(object, site));
         } else {
             enter(object, site);
         }
     }
 
     /** Locks an object that several processes share, through its residence. Only a transaction passes a timeout. */
-    private void enterShared(Residence shared, Object object, Site site) {
+    private void enterShared(CrossProcessLock shared, Object object, Site site) {
         HeldLocks unit = HeldLocks.current();
         try {
             shared.enter(unit == null ? NOT_ATOMIC : unit.lockTimeoutNanos(), () -> acquireLocally(object, site));
@@ -254,7 +254,7 @@ public final class InstanceLock extends ReentrantLock {
             holder(null);
         }
         // A residence may keep one hold beyond the call, until it has committed the changes.
-        boolean isRetained = heldBefore == 0 && residence != null && residence.isRetained();
+        boolean isRetained = heldBefore == 0 && crossProcessLock != null && crossProcessLock.isRetained();
         int remainingHolds = isRetained ? 1 : heldBefore;
         while (getHoldCount() > remainingHolds) {
             unlock();
@@ -297,9 +297,9 @@ public final class InstanceLock extends ReentrantLock {
 
     /** Notifies the residence, if there is one, of a result that the caller may use after the lock is released. */
     void returnedToResidence(@Nullable Object result) {
-        Residence ownResidence = residence();
-        if (ownResidence != null && result != null) {
-            ownResidence.returned(result);
+        CrossProcessLock ownCrossProcessLock = crossProcessLock();
+        if (ownCrossProcessLock != null && result != null) {
+            ownCrossProcessLock.returned(result);
         }
     }
 
@@ -312,7 +312,7 @@ public final class InstanceLock extends ReentrantLock {
      */
     void notifyCommitted(@Nullable Object self, UndoLog log, int depth, int from) {
         CommitListener listener = commitListener;
-        if (listener == null || log.mark() == from || log.unit() != null) {
+        if (listener == null || log.endPosition() == from || log.transaction() != null) {
             return; // Not durable, nothing logged, or in a transaction, which collects its changes when it ends.
         }
         for (int i = 0; i < depth; i++) {
@@ -339,16 +339,16 @@ public final class InstanceLock extends ReentrantLock {
             });
         } catch (VirtualMachineError exhausted) {
             // Neither notification can follow. Both are given now, since a rollback must not go unnoticed.
-            listener.takenBack();
+            listener.rolledBack();
             listener.settled();
             return;
         }
         try {
-            log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
+            log.beginEntry(/* moreReferences= */ 1, /* moreNumbers= */ 0);
             log.put(listener);
-            log.end(COMMITTED);
+            log.endEntry(COMMITTED);
         } catch (VirtualMachineError exhausted) {
-            listener.takenBack(); // Only the entry is missing, so a rollback is assumed.
+            listener.rolledBack(); // Only the entry is missing, so a rollback is assumed.
         }
     }
 
@@ -356,7 +356,7 @@ public final class InstanceLock extends ReentrantLock {
     private static final class CommittedUndo extends Undo {
         @Override
         protected void undo(UndoLog log) {
-            ((CommitListener) Objects.requireNonNull(log.takeReference())).takenBack();
+            ((CommitListener) Objects.requireNonNull(log.takeReference())).rolledBack();
         }
 
         @Override
@@ -373,13 +373,13 @@ public final class InstanceLock extends ReentrantLock {
     /**
      * Notifies the listener that the lock is about to be released. Does not throw, since the release must follow.
      *
-     * @param answer whether the caller then waits until the changes that it may have read are durable
+     * @param readDurability whether the caller then waits until the changes that it may have read are durable
      */
-    void notifyLeaving(Answer answer, @Nullable Site site) {
+    void notifyLeaving(ReadDurability readDurability, @Nullable Site site) {
         CommitListener listener = commitListener;
         try {
             if (listener != null && isHeldByCurrentThread()) {
-                listener.leaving(answer, site);
+                listener.leaving(readDurability, site);
             }
         } catch (VirtualMachineError exhausted) {
             // The call then returns without waiting for earlier calls to become durable.
@@ -630,11 +630,11 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     private int rank() {
-        return residence == null ? System.identityHashCode(this) : residence.rank();
+        return crossProcessLock == null ? System.identityHashCode(this) : crossProcessLock.rank();
     }
 
     private String tieBreaker() {
-        return residence == null ? "" : residence.tieBreaker();
+        return crossProcessLock == null ? "" : crossProcessLock.tieBreaker();
     }
 
     // ---- the owner and the holder
@@ -681,18 +681,18 @@ public final class InstanceLock extends ReentrantLock {
 
     /** Returns the change tracker of the object's state, or null. */
     @Nullable
-    Keeper keeper() {
+    ChangeTracker changeTracker() {
         CommitListener listener = commitListener;
-        return listener == null ? null : listener.keeper();
+        return listener == null ? null : listener.changeTracker();
     }
 
     /** Returns the coordinator of calls across processes, or null unless several processes share the object. */
-    public @Nullable Residence residence() {
-        return residence;
+    public @Nullable CrossProcessLock crossProcessLock() {
+        return crossProcessLock;
     }
 
     /** Sets the residence, through which each call excludes other processes and loads their changes. */
-    public void residence(Residence own) {
-        residence = own;
+    public void crossProcessLock(CrossProcessLock own) {
+        crossProcessLock = own;
     }
 }

@@ -103,7 +103,7 @@ final class InterimChanges {
 
     /** Called after a nested scope has transferred its entries, or rolled them back. */
     void ended(LogScope scope, boolean hasSucceeded) {
-        reportedUpTo = hasSucceeded ? log.mark() : Math.min(reportedUpTo, scope.start());
+        reportedUpTo = hasSucceeded ? log.endPosition() : Math.min(reportedUpTo, scope.start());
         log.arrays().forgetLast();
         if (scope.isJournaled()) {
             log.invalidateStamps();
@@ -112,10 +112,10 @@ final class InterimChanges {
 
     /** Reports the new entries, up to the end of the log, to the listener of each object that has an open scope. */
     private void reportNewEntries() {
-        if (reportedUpTo == log.mark() && writtenAgain.isEmpty() && accessedAgain.isEmpty()) {
+        if (reportedUpTo == log.endPosition() && writtenAgain.isEmpty() && accessedAgain.isEmpty()) {
             return;
         }
-        Keeper.committed(log, reportedUpTo); // Covers the durable objects on which this thread has no scope.
+        ChangeTracker.committed(log, reportedUpTo); // Covers the durable objects on which this thread has no scope.
         for (int i = 0; i < log.depth(); i++) {
             LogScope scope = log.scope(i);
             CommitListener listener = scope.listener();
@@ -123,7 +123,7 @@ final class InterimChanges {
                 listener.changedSoFar(to -> enumerateChanges(Math.max(reportedUpTo, scope.start()), to));
             }
         }
-        reportedUpTo = log.mark();
+        reportedUpTo = log.endPosition();
         clearWrittenAndAccessed();
         log.arrays().forgetLast();
     }

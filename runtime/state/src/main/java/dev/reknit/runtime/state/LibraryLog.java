@@ -16,15 +16,15 @@ public final class LibraryLog {
 
     private LibraryLog() {}
 
-    /** Like {@link Births#now}. Each constructor calls it, so this class is initialized before any object is used. */
+    /** Like {@link NewObjects#now}. Each constructor calls it, so this class is initialized before any object is used. */
     public static long now() {
-        return Births.now();
+        return NewObjects.now();
     }
 
     /** Marks a collection that a library has created or cloned. */
     public static void created(@Nullable Object collection) {
         if (collection instanceof TrackedCollection && collection instanceof Marked marked) {
-            marked.reknit$mark(Keeper.OF_LIBRARY);
+            marked.reknit$mark(ChangeTracker.OF_LIBRARY);
         }
     }
 
@@ -37,7 +37,7 @@ public final class LibraryLog {
 
     /** Called before a write to a field that is not logged. Copies its object, unless the call has created that. */
     public static void assigning(@Nullable Object target, @Nullable UndoLog log) {
-        if (log != null && target instanceof Marked marked && Births.logs(marked, log)) {
+        if (log != null && target instanceof Marked marked && NewObjects.logs(marked, log)) {
             log.scopes().libraryParts().readByLibrary(target, target);
         }
     }

@@ -81,7 +81,7 @@ final class LibraryParts {
         boolean isRefused = CapturableTypes.isRefused(value.getClass());
         return (isRefused
                         && holder instanceof Marked marked
-                        && log.births.isBornSince(log.scopeEpoch(), marked.reknit$birth()))
+                        && log.newObjects.isBornSince(log.scopeEpoch(), marked.reknit$birth()))
                 || ((isRefused || Libraries.isResource(value)) && Libraries.holdsInTransientField(holder, value));
     }
 
@@ -168,7 +168,7 @@ final class LibraryParts {
                     copy.unsaved().forEach(each -> doubtful.add(each.object()));
                 }
             } else if (changed != null && isOfLibrary(changed)) {
-                if (log.births.isBornSince(log.scopeEpoch(), entry.birth())) {
+                if (log.newObjects.isBornSince(log.scopeEpoch(), entry.birth())) {
                     others.add(changed); // It keeps its contents, as a new object of an unwoven library does.
                 } else if (!read.contains(changed)) {
                     doubtful.add(changed);

@@ -80,7 +80,7 @@ public final class LockWait {
     public void enter() {
         if (unit != null) {
             enterInTransaction(unit);
-        } else if (lock.residence() != null) {
+        } else if (lock.crossProcessLock() != null) {
             await(owner -> false); // Several processes share the object, so its commit needs the lock.
         } else if (!isNestedInOvertakingCall()) {
             await(this::tryOvertakeOwner);
@@ -202,9 +202,9 @@ public final class LockWait {
         UndoLog log = ScopeSlot.of(owner);
         LogScope call = log == null ? null : log.scopes().outermostOn(lock);
         return log != null
-                && log.unit() == null
+                && log.transaction() == null
                 && call != null
-                && call.start() == log.mark() // The undo log has not grown.
+                && call.start() == log.endPosition() // The undo log has not grown.
                 && call.discardUnchangedTouches();
     }
 

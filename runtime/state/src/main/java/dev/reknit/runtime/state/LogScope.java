@@ -129,7 +129,7 @@ public final class LogScope extends CopyingScope {
         isInRedoRecord = false;
         isTimed = plan.timedMethod() != null || (depth > 0 && log.scope(depth - 1).isTimed);
         isInReadOnly = plan.readOnly() || (depth > 0 && log.scope(depth - 1).isInReadOnly);
-        startPosition = log.mark();
+        startPosition = log.endPosition();
         log.threads.opening(depth);
         arrayEntriesBefore = log.arrays().entryCount();
 
@@ -140,7 +140,7 @@ public final class LogScope extends CopyingScope {
     Scope opened(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         try {
             HeapReserve.renew();
-            if (Verification.isEnabledAnywhere) {
+            if (VerificationMode.isEnabledAnywhere) {
                 check = RollbackCheck.open(this, plan, arguments, /* isAtomic= */ lock == null);
             }
             opening = true;
@@ -162,7 +162,7 @@ public final class LogScope extends CopyingScope {
         LogScope scope = log.open(Objects.requireNonNull(around.plan), /* self= */ null, /* lock= */ null);
         scope.savepoint = point;
         scope.inheritedListener = around.listener();
-        scope.check = Verification.isOn() ? new RollbackCheck(scope) : null;
+        scope.check = VerificationMode.isOn() ? new RollbackCheck(scope) : null;
         point.copyReceivers(scope);
     }
 
@@ -180,7 +180,7 @@ public final class LogScope extends CopyingScope {
     public void returning(@Nullable Object result) {
         if (lock != null && heldBefore == 0) {
             lock.returned(result);
-        } else if (lock != null && lock.residence() != null && outermostOnItsObject() == this) {
+        } else if (lock != null && lock.crossProcessLock() != null && outermostOnItsObject() == this) {
             lock.returnedToResidence(result); // The lock of this shared object outlasts the call, as in a transaction.
         }
     }
@@ -325,7 +325,7 @@ public final class LogScope extends CopyingScope {
         try {
             endNestedScopes();
             bodyReturned();
-            if (log.unit() == null) { // A transaction checks at its commit.
+            if (log.transaction() == null) { // A transaction checks at its commit.
                 log.failedRollback.checkCommit(/* unit= */ null);
             }
         } catch (Throwable failure) {
@@ -383,7 +383,7 @@ public final class LogScope extends CopyingScope {
 
     /** Returns whether a listener reads the log when this scope ends. A transaction reads it only once, at commit. */
     private boolean isCommitPoint() {
-        return log.unit() == null && (isJournaled || (listener() != null && outermostOnItsObject() == this));
+        return log.transaction() == null && (isJournaled || (listener() != null && outermostOnItsObject() == this));
     }
 
     private void checkCommit(@Nullable HeldLocks unit) {
@@ -396,14 +396,14 @@ public final class LogScope extends CopyingScope {
     /** Rolls back and throws if the call has changed an object that no longer accepts changes, or is read-only. */
     private void rejectForbiddenChanges() {
         String why = lock == null ? null : lock.refusal();
-        if (undone || log.mark() == startPosition) {
+        if (undone || log.endPosition() == startPosition) {
             return; // The call leaves no entries.
         }
         if (why == null && violatesReadOnly()) {
             why = "it has changed its object, but is @Checkpointed(readOnly = true). Make the change in another method,"
                     + " or remove readOnly";
         }
-        HeldLocks unit = log.unit();
+        HeldLocks unit = log.transaction();
         if (why == null && lock != null && unit != null) {
             why = unit.refusalOfChanges(listener());
         }
@@ -449,7 +449,7 @@ public final class LogScope extends CopyingScope {
     /** Rolls back, attaches any restore failures to the exception, and publishes the event. */
     private void undoAndPublish(CheckpointPlan plan, @Nullable Throwable failure) {
         if (failure != null) {
-            log.births.spareNew(failure, this);
+            log.newObjects.spareNew(failure, this);
         }
         List<RestoreFailure> failures = log.failedRollback.undo(this, /* handsOver= */ true);
         int restored = log.rollback().restored();
@@ -480,7 +480,7 @@ public final class LogScope extends CopyingScope {
         copied = null;
         List<GraphSnapshot> snapshots = new ArrayList<>(0);
         List<Runnable> compensating = compensations.prepare(log, startPosition, touched);
-        List<Runnable> keeperNotifications = Keeper.rollingBack(log, startPosition);
+        List<Runnable> keeperNotifications = ChangeTracker.rollingBack(log, startPosition);
         int restored;
         try {
             restored = log.undoTo(startPosition, failures, snapshots, touched);
@@ -544,7 +544,7 @@ public final class LogScope extends CopyingScope {
         try {
             undone |= log.failedRollback.ending(this, lock); // A failed rollback is no commit.
             notifyAndHandOver();
-            if (depth == 0 && !undone && log.completion != null && log.unit() == null) {
+            if (depth == 0 && !undone && log.completion != null && log.transaction() == null) {
                 log.completion.commit(self, failure -> undoAndPublish(Objects.requireNonNull(plan), failure));
             }
         } catch (Throwable failure) {
@@ -601,10 +601,10 @@ public final class LogScope extends CopyingScope {
             }
             // No listener has received the entries, but they may include writes to parts of other durable objects.
             if (depth == 0 && (isReadOnly || held.listener() == null)) {
-                Keeper.committed(log, 0);
+                ChangeTracker.committed(log, 0);
             }
         }
-        HeldLocks unit = log.unit();
+        HeldLocks unit = log.transaction();
         if (unit != null && !undone && changedObjectThatJoinsTransactions()) {
             unit.joinedCallChanged();
         }
@@ -612,14 +612,14 @@ public final class LogScope extends CopyingScope {
         if (heldBefore == 0 && held.listener() != null && unit == null) {
             CheckpointPlan called = Objects.requireNonNull(plan);
             // After a rollback, the caller always waits until the changes that it may have read are durable.
-            held.notifyLeaving(undone ? Answer.SAFE : called.answer(), called.site());
+            held.notifyLeaving(undone ? ReadDurability.SAFE : called.readDurability(), called.site());
         }
     }
 
     private boolean changedObjectThatJoinsTransactions() {
         CommitListener listener = listener();
         try {
-            return listener != null && listener.joinsTransactions() && log.mark() != startPosition && isChanged();
+            return listener != null && listener.joinsTransactions() && log.endPosition() != startPosition && isChanged();
         } catch (VirtualMachineError exhausted) {
             return true; // The scope must end.
         }
@@ -628,7 +628,7 @@ public final class LogScope extends CopyingScope {
     /** Transfers this scope's entries and copies to the enclosing scope. */
     private void handOver() {
         LogScope outer = log.scope(depth - 1);
-        if (outer.isTimed && log.mark() != startPosition) {
+        if (outer.isTimed && log.endPosition() != startPosition) {
             outer.others().addAll(others());
             if (self != outer.self && savepoint == null) {
                 outer.others().add(self);
@@ -696,8 +696,8 @@ public final class LogScope extends CopyingScope {
                 && (self != null || Modifier.isStatic(plan.method().method().getModifiers()));
     }
 
-    boolean isOf(Keeper keeper) {
-        return lock != null && lock.keeper() == keeper;
+    boolean isOf(ChangeTracker tracker) {
+        return lock != null && lock.changeTracker() == tracker;
     }
 
     @Override

@@ -52,7 +52,7 @@ final class LoggedEntries {
         long sum = 0;
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
-        int undoAt = log.mark() - 1;
+        int undoAt = log.endPosition() - 1;
         int startAt = log.numbersDone() - 1;
         while (undoAt >= from) {
             long start = numbers[startAt];
@@ -83,7 +83,7 @@ final class LoggedEntries {
         boolean hasSnapshot = false;
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
-        int undoAt = log.mark() - 1;
+        int undoAt = log.endPosition() - 1;
         int startAt = log.numbersDone() - 1;
         while (undoAt >= opened) {
             long start = numbers[startAt];
@@ -192,7 +192,7 @@ final class LoggedEntries {
     void changedSince(int from, ChangedObjects to, @Nullable BitSet skipped) {
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
-        int undoAt = log.mark() - 1;
+        int undoAt = log.endPosition() - 1;
         int startAt = log.numbersDone() - 1;
         while (undoAt >= from) {
             long start = numbers[startAt];
@@ -222,8 +222,8 @@ final class LoggedEntries {
         if (changed == null) {
             return;
         }
-        if (changed instanceof Several several) { // A group of objects, as in a snapshot.
-            to.copied(several);
+        if (changed instanceof UndoGroup group) { // A group of objects, as in a snapshot.
+            to.copied(group);
         } else if (undo == ArrayLog.WHOLE) {
             to.copiedArray(changed, Objects.requireNonNull(references[first]));
         } else if (undo == TouchUndo.PART) {
@@ -240,7 +240,7 @@ final class LoggedEntries {
     /** Returns the position of each object's oldest entry, among the entries from a position on. */
     Map<Object, Integer> oldestPositions(int from) {
         Map<Object, Integer> oldest = new IdentityHashMap<>();
-        int undoAt = log.mark() - 1;
+        int undoAt = log.endPosition() - 1;
         int startAt = log.numbersDone() - 1;
         while (undoAt >= from) {
             long start = log.numbers[startAt];
@@ -265,7 +265,7 @@ final class LoggedEntries {
      */
     List<Object> wovenObjectsSince(int from) {
         List<Object> woven = new ArrayList<>();
-        for (int i = from; i < log.mark(); i++) {
+        for (int i = from; i < log.endPosition(); i++) {
             Object reference = log.references[i];
             for (Object each : reference instanceof Object[] many ? many : new Object[] {reference}) {
                 if (each instanceof Tracked) {

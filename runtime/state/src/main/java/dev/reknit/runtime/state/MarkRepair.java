@@ -6,7 +6,7 @@ package dev.reknit.runtime.state;
  * into another. A {@link Touch} notes the mark and the {@link #callersClaim} before such code runs, and
  * {@link #restoreIdentity} applies them afterwards.
  *
- * <p>A <i>claim</i> is the id of a {@link Keeper} and its number for the part. The mark holds the claim of the owner,
+ * <p>A <i>claim</i> is the id of a {@link ChangeTracker} and its number for the part. The mark holds the claim of the owner,
  * and {@link Sharers} holds those of other keepers.
  */
 final class MarkRepair {
@@ -14,9 +14,9 @@ final class MarkRepair {
 
     /** Returns the claim on a shared object of a keeper on whose state this thread has a call; 0 if there is none. */
     static long callersClaim(Object part) {
-        if (part instanceof Marked object && Keeper.isShared(object)) {
-            synchronized (Keeper.markLock(object)) {
-                for (Keeper each : Keeper.sharersAndOwner(object)) {
+        if (part instanceof Marked object && ChangeTracker.isShared(object)) {
+            synchronized (ChangeTracker.markLock(object)) {
+                for (ChangeTracker each : ChangeTracker.sharersAndOwner(object)) {
                     long claim = each.claimOn(object);
                     if (each.numberIn(claim) != 0 && UndoLog.ofThread().scopes().isIn(each)) {
                         return claim;
@@ -46,7 +46,7 @@ final class MarkRepair {
     /** Restores the mark of a numbered object, if reflection has replaced it with the mark of another object. */
     private static void restore(Marked object, long mark) {
         if (object.reknit$mark() != mark) {
-            synchronized (Keeper.markLock(object)) {
+            synchronized (ChangeTracker.markLock(object)) {
                 if (isNumbered(object, mark) && !isNumbered(object, object.reknit$mark())) {
                     object.reknit$mark(mark);
                 }
@@ -59,22 +59,22 @@ final class MarkRepair {
      * that claim: another keeper may release or claim the object on another thread while its mark is being overwritten.
      */
     private static void restoreClaim(Marked object, long claim) {
-        long keeperId = Keeper.keeperId(claim);
-        synchronized (Keeper.markLock(object)) {
+        long keeperId = ChangeTracker.trackerId(claim);
+        synchronized (ChangeTracker.markLock(object)) {
             if (!isNumbered(object, object.reknit$mark())) {
                 boolean isShared = Sharers.remove(object, keeperId);
-                object.reknit$mark(Keeper.watchedMark(object, claim, isShared));
-            } else if (Keeper.ownerId(object) != keeperId) {
+                object.reknit$mark(ChangeTracker.watchedMark(object, claim, isShared));
+            } else if (ChangeTracker.ownerId(object) != keeperId) {
                 Sharers.add(object, keeperId, claim);
-                object.reknit$mark(object.reknit$mark() | Keeper.SHARED);
+                object.reknit$mark(object.reknit$mark() | ChangeTracker.SHARED);
             }
         }
     }
 
     /** Returns whether a mark holds a number that a live keeper has given to this object. */
     private static boolean isNumbered(Marked object, long mark) {
-        long claim = Keeper.claimIn(object, mark);
-        Keeper keeper = Keeper.find(Keeper.keeperId(claim));
-        return keeper != null && keeper.numberIn(claim) != 0;
+        long claim = ChangeTracker.claimIn(object, mark);
+        ChangeTracker tracker = ChangeTracker.find(ChangeTracker.trackerId(claim));
+        return tracker != null && tracker.numberIn(claim) != 0;
     }
 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hooks that woven code calls when it accesses a field that its class does not log, such as a public or inherited
  * field. Within a checkpointed call, they copy the object for a rollback. Outside, they notify the change tracker
- * ({@link Keeper}) that the object's {@linkplain dev.reknit.runtime.state mark} names. They are needed because code can
+ * ({@link ChangeTracker}) that the object's {@linkplain dev.reknit.runtime.state mark} names. They are needed because code can
  * reach a part of a durable object along a path on which nothing copies it, such as a transient index.
  *
  * @hidden Linkage for woven code; not part of the API.
@@ -15,10 +15,10 @@ public final class OpenFieldLog {
 
     /** Copies an object before one of its unlogged fields is written within a scope. */
     public static void writing(@Nullable Object object, UndoLog log) {
-        if (object == null || (object instanceof Marked marked && !Births.logs(marked, log))) {
+        if (object == null || (object instanceof Marked marked && !NewObjects.logs(marked, log))) {
             return;
         }
-        if (log.unit() != null) {
+        if (log.transaction() != null) {
             ReadLog.writing(object, log);
             if (!(object instanceof Marked)) { // Its owner may have been locked after the caller obtained it.
                 TouchLog.writing(object, log);
@@ -40,7 +40,7 @@ public final class OpenFieldLog {
     /** Copies an untracked value that was read from an unlogged field within a scope. */
     public static void reading(@Nullable Object holder, @Nullable Object value, UndoLog log) {
         if (holder instanceof Marked marked && marked.reknit$mark() != 0) {
-            UndoLog.reach(holder, value, log);
+            UndoLog.copyRead(holder, value, log);
         }
     }
 
@@ -56,14 +56,14 @@ public final class OpenFieldLog {
     public static void wrote(Object object) {
         if (object instanceof Marked marked && marked.reknit$mark() < 0) {
             // A negative mark is watched. "Known" suppresses the notification if a scope is open after all.
-            Keeper.written(marked, /* known= */ true);
+            ChangeTracker.written(marked, /* known= */ true);
         }
     }
 
     /** Reports that an unlogged field was read outside a scope. */
     public static void handingOut(Object holder, @Nullable Object value) {
         if (holder instanceof Marked marked) {
-            Keeper.handingOut(marked, value);
+            ChangeTracker.handingOut(marked, value);
         }
     }
 }

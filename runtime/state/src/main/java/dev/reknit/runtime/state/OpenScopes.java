@@ -155,21 +155,21 @@ public final class OpenScopes {
         if (!(object instanceof Marked marked) || marked.reknit$mark() == 0) {
             return false;
         }
-        if (Keeper.isShared(marked)) {
-            return Keeper.sharersAndOwner(marked).stream().anyMatch(each -> !isIn(each));
+        if (ChangeTracker.isShared(marked)) {
+            return ChangeTracker.sharersAndOwner(marked).stream().anyMatch(each -> !isIn(each));
         }
-        Keeper keeper = Keeper.of(marked);
-        return keeper != null && !isIn(keeper);
+        ChangeTracker tracker = ChangeTracker.of(marked);
+        return tracker != null && !isIn(tracker);
     }
 
     /** Returns whether this thread has a scope or a transaction lock on a keeper's object. */
-    boolean isIn(Keeper keeper) {
+    boolean isIn(ChangeTracker tracker) {
         for (int i = 0; i < depth; i++) {
-            if (at(i).isOf(keeper)) {
+            if (at(i).isOf(tracker)) {
                 return true;
             }
         }
-        HeldLocks around = log.unit();
-        return around != null && around.holds(keeper);
+        HeldLocks around = log.transaction();
+        return around != null && around.holds(tracker);
     }
 }

@@ -7,7 +7,7 @@ import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.InternalsCodec;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.PartLayout.Role;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import java.nio.Buffer;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * of the durable objects that this thread has locked. It stays out of other durable objects.
  *
  * <p>An unwoven object is traversed fully only if it is a part or the starting point. Any other may be a service that
- * leads to the whole application, and gets a {@linkplain KeptParts bounded search}. Runs while the log is
+ * leads to the whole application, and gets a {@linkplain RetainedParts bounded search}. Runs while the log is
  * paused.
  *
  * <p>An object that the walk reaches from a part is a part too. The flag {@code isPart} says that an object is known
@@ -118,7 +118,7 @@ public final class PartWalk implements Codec.References {
         if (isPart || StateParts.membership(states, object) == Membership.PART) {
             return false;
         }
-        return Keeper.of(marked) != null; // It then belongs to the state of another durable object.
+        return ChangeTracker.of(marked) != null; // It then belongs to the state of another durable object.
     }
 
     /**
@@ -168,7 +168,7 @@ public final class PartWalk implements Codec.References {
         } else if (depth == Depth.ALL) { // Only this depth enters other objects outside the state.
             if (isStart || !isService) {
                 follow(object, layout, /* isPart= */ false);
-            } else if (KeptParts.mayBeIn(object)) {
+            } else if (RetainedParts.mayBeIn(object)) {
                 addRetainedParts(object);
             }
         }
@@ -186,7 +186,7 @@ public final class PartWalk implements Codec.References {
      * call would copy the whole state.
      */
     private void addRetainedParts(Object service) {
-        for (Object each : KeptParts.in(service, states)) {
+        for (Object each : RetainedParts.in(service, states)) {
             if (states.stream().noneMatch(owner -> owner.root() == each)) {
                 add(each, /* isPart= */ false);
             }
@@ -211,7 +211,7 @@ public final class PartWalk implements Codec.References {
         isFollowingPart = isPart;
         for (Codec<?, ?> each : layout.codecs()) {
             // InternalsCodec copies the objects inside a library object, which this walk reaches through its fields.
-            Saved<?, ?> contents = each == InternalsCodec.INSTANCE ? null : Saved.read(each, object, isPart);
+            SavedContents<?, ?> contents = each == InternalsCodec.INSTANCE ? null : SavedContents.read(each, object, isPart);
             if (contents != null) {
                 contents.references(this);
             }

@@ -27,7 +27,7 @@ public abstract class ReadLog {
     }
 
     static @Nullable ReadLog of(UndoLog log) {
-        HeldLocks unit = log.unit();
+        HeldLocks unit = log.transaction();
         return unit == null ? null : unit.reads();
     }
 

@@ -16,7 +16,7 @@ final class RedundantEntries {
      */
     private int redundantReferences;
 
-    /** Whether the nested scope has entries for objects that this scope has {@linkplain Births created}. */
+    /** Whether the nested scope has entries for objects that this scope has {@linkplain NewObjects created}. */
     boolean hasEntriesOfNew;
 
     /** Null unless this scope has many entries. */
@@ -30,7 +30,7 @@ final class RedundantEntries {
     /** Called when the scope has succeeded within another. */
     void handOver(LogScope outer, boolean hasCopies) {
         dropRedundantIfWorthwhile(outer.redundant, hasCopies);
-        log.births.handOver(scope, outer.redundant);
+        log.newObjects.handOver(scope, outer.redundant);
         dropRepeated(outer.redundant);
     }
 
@@ -44,7 +44,7 @@ final class RedundantEntries {
     private void dropRedundantIfWorthwhile(RedundantEntries outer, boolean hasCopies) {
         int redundant = outer.redundantReferences;
         outer.redundantReferences = 0;
-        if (hasCopies || (redundant > 0 && (long) redundant * MAX_SCAN_RATIO >= log.mark() - scope.start())) {
+        if (hasCopies || (redundant > 0 && (long) redundant * MAX_SCAN_RATIO >= log.endPosition() - scope.start())) {
             dropRedundant();
         } else if (scope.depth > 1) {
             // The entries now belong to the enclosing scope, which will take the count from the scope around it.
@@ -54,7 +54,7 @@ final class RedundantEntries {
 
     /** Drops the entries that repeat those of the enclosing scope. A larger scope is not scanned, so recursion stays fast. */
     private void dropRepeated(RedundantEntries outer) {
-        int size = log.mark() - scope.start();
+        int size = log.endPosition() - scope.start();
         if (size == 0) {
             return;
         }
@@ -72,7 +72,7 @@ final class RedundantEntries {
     /** Returns null if the entries of this scope up to a position are few, or a stored hash may depend on them. */
     @Nullable
     RepeatedWrites repeatedWrites(long stamp, int position) {
-        if (position - scope.start() <= RepeatedWrites.MIN_REFERENCES || log.births.mayBeReplayed()) {
+        if (position - scope.start() <= RepeatedWrites.MIN_REFERENCES || log.newObjects.mayBeReplayed()) {
             return null;
         }
         if (repeatedWrites == null || repeatedWrites.stamp != stamp) {
@@ -95,7 +95,7 @@ final class RedundantEntries {
             return;
         }
         try {
-            int endOfReferences = log.mark();
+            int endOfReferences = log.endPosition();
             int endOfNumbers = log.numbersDone();
             while (endOfReferences > scope.start()) {
                 long start = log.read(endOfReferences, endOfNumbers); // Selects the entry for takeUndo and isRedundant.

@@ -75,7 +75,7 @@ final class RepeatedWrites {
         }
         if (positions == null) {
             // A call that writes many small collections once each would pay for a table per collection.
-            if (log.mark() - start
+            if (log.endPosition() - start
                     < (long) REFERENCES_PER_ELEMENT * size(collection) + (long) logged.size() * REFERENCES_PER_TABLE) {
                 return false;
             }

@@ -43,7 +43,7 @@ final class RevertedWrites {
         // Another thread may have called another receiver since its nested call ended. Only fields show that.
         boolean onlyFields = !scope.others().isEmpty();
         Map<Object, Map<@Nullable Object, List<Entry>>> all = new IdentityHashMap<>();
-        Entry entry = new Entry(log.mark(), log.numbersDone());
+        Entry entry = new Entry(log.endPosition(), log.numbersDone());
         while (entry.endOfReferences > scope.start()) {
             long start = log.read(entry.endOfReferences, entry.endOfNumbers);
             Undo undo = log.takeUndo();

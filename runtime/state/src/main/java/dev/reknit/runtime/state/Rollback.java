@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.codecs.ObjectPath;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.PathSearch;
 import dev.reknit.runtime.state.copy.RestoreFailure;
@@ -89,7 +89,7 @@ public final class Rollback {
     /** Undoes, counts and drops the newest entry. */
     void undoLast() {
         boolean isSpared = sparesLast();
-        long start = log.read(log.mark(), log.numbersDone());
+        long start = log.read(log.endPosition(), log.numbersDone());
         Undo undo = log.takeUndo();
         try {
             if (!isSpared && !log.threads.keeps(undo, EntryStack.firstReference(start))) {
@@ -100,7 +100,7 @@ public final class Rollback {
         } catch (Throwable failure) {
             failures.add(RestoreFailure.of(new ObjectPath(null, undo.toString()), failure));
         }
-        log.drop(start, log.mark());
+        log.drop(start, log.endPosition());
         restored++;
     }
 
@@ -176,7 +176,7 @@ public final class Rollback {
             remaining--;
         }
         if (remaining < pending) {
-            List<Saved<?, ?>> contents = new ArrayList<>();
+            List<SavedContents<?, ?>> contents = new ArrayList<>();
             touched.subList(remaining, pending).forEach(each -> contents.addAll(each.before));
             // With an object count of 1, this snapshot adds nothing to the field "restored". Changed objects are
             // already counted by their log entries.
@@ -252,7 +252,7 @@ public final class Rollback {
      * saved like those made outside of calls. {@code lock} is that of the receiver.
      */
     void announce(@Nullable InstanceLock lock) {
-        HeldLocks unit = log.unit();
+        HeldLocks unit = log.transaction();
         if (restored > 0 && unit != null) {
             unit.hasUndoneChanges = true;
         } else if (restored > 0 && lock != null) {
@@ -264,9 +264,9 @@ public final class Rollback {
         log.invalidateStamps(); // They must not outlive the entries that were not undone.
         for (Object each : conflicts.keySet()) {
             if (each instanceof Marked marked
-                    && Keeper.of(marked) != null
+                    && ChangeTracker.of(marked) != null
                     && !log.scopes().isForeign(each)) {
-                Keeper.written(marked);
+                ChangeTracker.written(marked);
             } else if (lock != null) {
                 lock.returned(each);
             }

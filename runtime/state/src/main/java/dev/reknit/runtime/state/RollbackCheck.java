@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the rollback of one call or savepoint in {@linkplain Verification verification mode}. It takes deep copies of
+ * Checks the rollback of one call or savepoint in {@linkplain VerificationMode verification mode}. It takes deep copies of
  * the receiver and the arguments before the call, and compares these objects with their copies after a rollback.
  * For the call that a {@link RollbackTrial} tests, it delegates both steps to the trial.
  */
@@ -48,7 +48,7 @@ final class RollbackCheck {
         RollbackTrial running = RollbackTrial.of(scope.log);
         if (running != null && check.announceTo(running, plan, roots)) {
             check.trial = running;
-        } else if (Verification.isOn()) {
+        } else if (VerificationMode.isOn()) {
             check.expect(roots);
         } else {
             return null;
@@ -74,8 +74,8 @@ final class RollbackCheck {
      * receiver, the enclosing scopes get its copy too: the object stays locked, so their rollbacks must restore it.
      */
     private void expect(List<Object> roots) {
-        roots.forEach(each -> expected.add(Verification.copy(each)));
-        boolean staysLocked = scope.log.unit() != null && scope.listener() != null && scope.heldBefore == 0;
+        roots.forEach(each -> expected.add(VerificationMode.copy(each)));
+        boolean staysLocked = scope.log.transaction() != null && scope.listener() != null && scope.heldBefore == 0;
         for (int i = 0; staysLocked && scope.receiver() != null && i < scope.depth; i++) {
             RollbackCheck outer = scope.log.scope(i).check;
             if (outer != null) {
@@ -117,7 +117,7 @@ final class RollbackCheck {
         if (trial != null) {
             trial.rolledBack(plan.site(), cause);
         } else {
-            mismatch = Verification.checkRollback(plan.site(), expected, cause);
+            mismatch = VerificationMode.checkRollback(plan.site(), expected, cause);
         }
     }
 }

@@ -63,7 +63,7 @@ final class ScopeSavepoint implements UndoPoint {
         return new Progress(
                 log.epochs().peek(),
                 log.scopeEpoch(),
-                log.mark(),
+                log.endPosition(),
                 log.scope(log.depth() - 1).touchCount());
     }
 
@@ -92,7 +92,7 @@ final class ScopeSavepoint implements UndoPoint {
                     .filter(each -> each.certain && each.unlocked == null && CopyRules.isCopied(each.object))
                     .map(each -> each.object)
                     .forEach(part -> own.touches().add(part, PartLayout.of(part).forWalk(part), /* certain= */ true)));
-            Objects.requireNonNullElse(outer.copied, Set.of()).forEach(each -> UndoLog.reach(each, log));
+            Objects.requireNonNullElse(outer.copied, Set.of()).forEach(each -> UndoLog.copyRead(each, log));
         }
         return ScopeSlot.hasWriteGuards && (own.touches != null || own.copied != null);
     }
@@ -115,7 +115,7 @@ final class ScopeSavepoint implements UndoPoint {
             return false;
         }
         // Even so, the rollback may have logged entries again for the enclosing scope. Those still need the locks.
-        if (releasesLocks && log.mark() == start) {
+        if (releasesLocks && log.endPosition() == start) {
             transaction.releaseSharedFrom(locksBefore);
         }
         return true;

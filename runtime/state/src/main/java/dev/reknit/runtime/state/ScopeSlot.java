@@ -176,7 +176,7 @@ public final class ScopeSlot {
     static @Nullable UndoLog beforeChange(Object collection) {
         checkWrite(collection);
         UndoLog log = current();
-        if (log != null && log.unit() != null) {
+        if (log != null && log.transaction() != null) {
             ReadLog.writing(collection, log);
         }
         return log;

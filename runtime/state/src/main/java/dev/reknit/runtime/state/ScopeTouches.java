@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -92,7 +92,7 @@ final class ScopeTouches {
             if (ScopeSlot.hasWriteGuards) {
                 WriteGuard.beforeUse(object);
             }
-            touch = new Touch(object, layout, certain, log.mark(), MarkRepair.callersClaim(object));
+            touch = new Touch(object, layout, certain, log.endPosition(), MarkRepair.callersClaim(object));
             append(touch);
             setRecent(touch, touch.before);
             return true;
@@ -109,7 +109,7 @@ final class ScopeTouches {
     void addUnlocked(Object part, PartLayout layout, UnlockedUse use) {
         if (!hasAnyCopy(part)) {
             use.add(part);
-            Touch touch = new Touch(part, layout, /* certain= */ true, log.mark(), MarkRepair.callersClaim(part));
+            Touch touch = new Touch(part, layout, /* certain= */ true, log.endPosition(), MarkRepair.callersClaim(part));
             touch.unlocked = use;
             append(touch);
             setRecent(touch, touch.before);
@@ -122,12 +122,12 @@ final class ScopeTouches {
             recentTouches = new ArrayList<>(4);
             byObject = new IdentityHashMap<>(4);
         }
-        touch.listedAt = log.mark();
+        touch.listedAt = log.endPosition();
         all.add(touch);
         byObject.put(touch.object, touch);
     }
 
-    private void setRecent(Touch touch, List<Saved<?, ?>> contents) {
+    private void setRecent(Touch touch, List<SavedContents<?, ?>> contents) {
         touch.recent = contents;
         recentTouches.add(touch);
     }
@@ -138,7 +138,7 @@ final class ScopeTouches {
     void reportRecent() {
         for (Touch each : recentTouches) {
             MarkRepair.restoreIdentity(each);
-            if (each.recent != null && Saved.differs(each.recent)) {
+            if (each.recent != null && SavedContents.differs(each.recent)) {
                 TouchUndo.append(each, log);
             }
             each.recent = null;
@@ -155,7 +155,7 @@ final class ScopeTouches {
     void report() {
         for (Touch each : all) {
             MarkRepair.restoreIdentity(each);
-            if (each.reported || Saved.differs(each.before)) {
+            if (each.reported || SavedContents.differs(each.before)) {
                 UnlockedUse use = each.unlocked;
                 if (use == null) {
                     StateParts.usedUnderLock(each.object); // Notifies calls that use the part without the lock.
@@ -247,17 +247,17 @@ final class ScopeTouches {
      * newer than all touches.
      */
     void limitPositions() {
-        for (int i = all.size() - 1; i >= 0 && all.get(i).listedAt > log.mark(); i--) {
+        for (int i = all.size() - 1; i >= 0 && all.get(i).listedAt > log.endPosition(); i--) {
             Touch each = all.get(i);
-            each.listedAt = log.mark();
-            each.position = Math.min(each.position, log.mark());
+            each.listedAt = log.endPosition();
+            each.position = Math.min(each.position, log.endPosition());
         }
     }
 
     /** Takes over the touches of an inner scope, except for objects of which this scope has an older copy. */
     void adopt(ScopeTouches inner) {
         for (Touch each : inner.all) {
-            List<Saved<?, ?>> innerRecent = each.recent;
+            List<SavedContents<?, ?>> innerRecent = each.recent;
             Touch own = findUnlessStale(each.object);
             if (own == null) { // The inner touch moves to this scope, at first without a recent copy.
                 own = each;
@@ -301,11 +301,11 @@ final class ScopeTouches {
     }
 
     boolean hasChangedCollection() {
-        return anyPart(each -> isCollection(each.object) && Saved.differs(each.before));
+        return anyPart(each -> isCollection(each.object) && SavedContents.differs(each.before));
     }
 
     boolean hasChangedPart() {
-        return anyPart(each -> Saved.differs(each.before));
+        return anyPart(each -> SavedContents.differs(each.before));
     }
 
     private boolean anyPart(Predicate<Touch> test) {

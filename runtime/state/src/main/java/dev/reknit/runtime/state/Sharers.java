@@ -11,11 +11,11 @@ import java.util.Objects;
 /**
  * Remembers the other durable objects that may still contain an object. For example, an order moves from a durable cart
  * to a durable archive. The order's {@linkplain dev.reknit.runtime.state mark} can name only one change tracker
- * ({@link Keeper}), which is now the archive's. The cart might have another reference to the order, so its keeper is
+ * ({@link ChangeTracker}), which is now the archive's. The cart might have another reference to the order, so its keeper is
  * recorded here as a <i>sharer</i>, and is still notified of writes.
  *
  * <p>Each sharer is stored with its <i>claim</i>: its own id and the number that it gave to the object, packed as in a
- * mark. Objects are held weakly and by identity. The caller holds the lock that {@code Keeper} uses for the object.
+ * mark. Objects are held weakly and by identity. The caller holds the lock that {@code ChangeTracker} uses for the object.
  *
  * <p>This class is separate so that Caffeine is loaded only when an object is first moved or shared.
  *
@@ -33,7 +33,7 @@ public final class Sharers {
         if (claims.put(keeperId, claim) == null && Integer.bitCount(claims.size()) == 1) {
             // Drop the claims of keepers that are no longer open, since an object may outlive many keepers. Doing so
             // only when the size is a power of two spreads the cost.
-            claims.keySet().removeIf(each -> Keeper.open(each) == null);
+            claims.keySet().removeIf(each -> ChangeTracker.open(each) == null);
         }
     }
 
@@ -57,16 +57,16 @@ public final class Sharers {
     }
 
     /** Returns the keepers that are open, and removes the claims of the others. */
-    public static List<Keeper> of(Object object) {
+    public static List<ChangeTracker> of(Object object) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         if (claims == null) {
             return List.of();
         }
-        List<Keeper> open = new ArrayList<>(claims.size());
+        List<ChangeTracker> open = new ArrayList<>(claims.size());
         for (long id : List.copyOf(claims.keySet())) {
-            Keeper keeper = Keeper.open(id);
-            if (keeper != null) {
-                open.add(keeper);
+            ChangeTracker tracker = ChangeTracker.open(id);
+            if (tracker != null) {
+                open.add(tracker);
             } else {
                 boolean unused = remove(object, id);
             }

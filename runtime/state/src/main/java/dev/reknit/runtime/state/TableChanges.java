@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.codecs.JdkCodecs;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class TableChanges {
 
         /** The contents that the rollback restores, unless it has a draft of them; null if the table is not deferred. */
         @Nullable
-        Saved<?, ?> copy;
+        SavedContents<?, ?> copy;
 
         @Nullable
         TableDraft draft;
@@ -61,7 +61,7 @@ public final class TableChanges {
 
     /** A read-only call needs a copy, since it may revert its changes in any order. */
     static boolean mayLog(UndoLog log) {
-        return !log.births.mayBeReplayed() && !log.scopes().innermost().isInReadOnly;
+        return !log.newObjects.mayBeReplayed() && !log.scopes().innermost().isInReadOnly;
     }
 
     private Use of(KeyedTable table) {
@@ -82,9 +82,9 @@ public final class TableChanges {
             return false;
         }
         TableChange change = new TableChange(table, key, place, use.newest, log.epoch());
-        log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
+        log.beginEntry(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(change);
-        log.end(TableChange.UNDO);
+        log.endEntry(TableChange.UNDO);
         use.newest = change;
         if (use.isCopied) {
             log.scopes().countIfCopied(table.collection(), /* references= */ 2);
@@ -142,7 +142,7 @@ public final class TableChanges {
             Object collection = table.collection();
             JdkCodecs family =
                     collection instanceof Map ? JdkCodecs.MAP : table.isSorted() ? JdkCodecs.ORDERED : JdkCodecs.HASHED;
-            defer(use, Objects.requireNonNull(Saved.read(family.codec(), collection, /* isPart= */ true)));
+            defer(use, Objects.requireNonNull(SavedContents.read(family.codec(), collection, /* isPart= */ true)));
         }
         use.draft = use.draft == null ? new TableDraft(Objects.requireNonNull(use.copy)) : use.draft;
         return use.draft;
@@ -159,7 +159,7 @@ public final class TableChanges {
         return snapshot.withoutRoot();
     }
 
-    private void defer(Use use, Saved<?, ?> copy) {
+    private void defer(Use use, SavedContents<?, ?> copy) {
         if (use.copy == null) {
             deferred.add(use);
         }
@@ -181,12 +181,12 @@ public final class TableChanges {
 
     /** Returns whether that may have changed the table. A draft may have an outdated order, so its tree is always sorted again. */
     private static boolean refill(Use use) {
-        Saved<?, ?> copy = use.draft != null ? use.draft.toCopy() : Objects.requireNonNull(use.copy);
+        SavedContents<?, ?> copy = use.draft != null ? use.draft.toCopy() : Objects.requireNonNull(use.copy);
         boolean mustWrite = use.draft != null || (use.isFromDraft && use.table.isSorted());
         if (!mustWrite && use.table.size() == TableDraft.keysOf(copy).length && copy.isUnchanged()) {
             return false;
         }
-        Saved<?, ?> tree = use.table.isSorted() ? copy.copyAgain() : null;
+        SavedContents<?, ?> tree = use.table.isSorted() ? copy.copyAgain() : null;
         copy.write();
         use.isFromDraft |= use.draft != null;
         use.isInDoubt |= use.draft != null && use.draft.isInDoubt;
@@ -200,7 +200,7 @@ public final class TableChanges {
     public void finish(List<RestoreFailure> failures, boolean handsOver, UndoLog log) {
         while (!deferred.isEmpty()) {
             Use use = deferred.remove(deferred.size() - 1);
-            Saved<?, ?> copy = Objects.requireNonNull(use.copy);
+            SavedContents<?, ?> copy = Objects.requireNonNull(use.copy);
             boolean isRefilled = use.isRefilled;
             use.copy = null;
             use.isRefilled = false;
@@ -211,16 +211,16 @@ public final class TableChanges {
                 failures.add(new RestoreFailure(copy.place(), TWICE, null, /* uncertain= */ true));
             }
             if (isRefilled && handsOver && !log.scopes().mayBeReplayed(log.depth() - 1)) {
-                log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 0);
+                log.beginEntry(/* moreReferences= */ 2, /* moreNumbers= */ 0);
                 log.put(use.table.collection());
                 log.put(hasLost ? copy : null);
-                log.end(use.isInDoubt ? Refilled.IN_DOUBT : Refilled.UNDO);
+                log.endEntry(use.isInDoubt ? Refilled.IN_DOUBT : Refilled.UNDO);
             }
             use.isInDoubt = false;
         }
     }
 
-    private static boolean differs(Saved<?, ?> copy) {
+    private static boolean differs(SavedContents<?, ?> copy) {
         UndoLog paused = UndoLog.pause();
         try {
             return !copy.isUnchanged();
@@ -238,7 +238,7 @@ public final class TableChanges {
         protected void undo(UndoLog log) {
             Object withLostKeys = log.takeReference();
             Use use = Objects.requireNonNull(log.tableChanges().find(log.takeReference()));
-            if (withLostKeys instanceof Saved<?, ?> copy) {
+            if (withLostKeys instanceof SavedContents<?, ?> copy) {
                 log.tableChanges().defer(use, copy);
             }
             use.isInDoubt |= this == IN_DOUBT;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.codecs.MapCodec;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * and its neighbours then tell the entries apart.
  */
 final class TableDraft {
-    private final Saved<?, ?> source;
+    private final SavedContents<?, ?> source;
     private final Map<@Nullable Object, @Nullable Entry> byKey = new IdentityHashMap<>();
 
     /** Precedes the first entry, and follows the last. */
@@ -43,7 +43,7 @@ final class TableDraft {
         }
     }
 
-    TableDraft(Saved<?, ?> source) {
+    TableDraft(SavedContents<?, ?> source) {
         this.source = source;
         @Nullable Object[] keys = keysOf(source);
         for (int i = 0; i < keys.length; i++) {
@@ -51,7 +51,7 @@ final class TableDraft {
         }
     }
 
-    static @Nullable Object[] keysOf(Saved<?, ?> copy) {
+    static @Nullable Object[] keysOf(SavedContents<?, ?> copy) {
         return copy.contents() instanceof MapCodec.Entries map ? map.keys() : (Object[]) copy.contents();
     }
 
@@ -126,7 +126,7 @@ final class TableDraft {
     }
 
     /** Returns a copy of the collection that has these entries. */
-    Saved<?, ?> toCopy() {
+    SavedContents<?, ?> toCopy() {
         @Nullable Object[] keys = new @Nullable Object[size];
         @Nullable Object[] values = new @Nullable Object[size];
         Entry each = end.next;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.internal.KeptChanges;
+import dev.reknit.runtime.internal.LateAttemptChanges;
 import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.copy.PathSearch;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The policies cannot depend on this module. They call the static methods of the superclass, which delegate to the
  * instance that is installed here. A method has <i>kept</i> changes if they were not rolled back.
  */
-final class TimedScopes extends KeptChanges {
+final class TimedScopes extends LateAttemptChanges {
     private static final ThreadLocal<Outcome> LAST = Unloading.threadLocal(Outcome::new);
 
     static {
@@ -118,7 +118,7 @@ final class TimedScopes extends KeptChanges {
         // The search cannot tell. A durable object knows its parts, however many they are, but the listener of a
         // replicated object does not answer that question.
         CommitListener listener = scope.listener();
-        boolean knowsItsParts = listener != null && listener.keeper() != null && !listener.isReplicated();
+        boolean knowsItsParts = listener != null && listener.changeTracker() != null && !listener.isReplicated();
         return !knowsItsParts || scope.hasChangedReceiver();
     }
 
@@ -215,7 +215,7 @@ final class TimedScopes extends KeptChanges {
         }
 
         @Override
-        public void copied(Several all) {
+        public void copied(UndoGroup all) {
             if (!found || objects != null) {
                 all.forEachChanged(this::changed);
             }

@@ -2,7 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +48,13 @@ public final class Touch {
     public boolean reported;
 
     /** The contents that a rollback restores. */
-    public List<Saved<?, ?>> before;
+    public List<SavedContents<?, ?>> before;
 
     /**
      * The object's contents when it was first touched after the last journaled call nested in this scope; null if it
      * has not been touched since that call.
      */
-    public @Nullable List<Saved<?, ?>> recent;
+    public @Nullable List<SavedContents<?, ?>> recent;
 
     /** Null unless the object was copied without the lock of its owner. */
     public @Nullable UnlockedUse unlocked;
@@ -64,7 +64,7 @@ public final class Touch {
     /** The object's {@linkplain Marked mark}, which names its owner; 0 if it has none. */
     public final long mark;
 
-    /** If several durable objects may share the object, the claim of this call's {@link Keeper} on it; otherwise 0. */
+    /** If several durable objects may share the object, the claim of this call's {@link ChangeTracker} on it; otherwise 0. */
     public final long claim;
 
     public final @Nullable InstanceLock lock;
@@ -78,7 +78,7 @@ public final class Touch {
         this.position = position;
         before = new ArrayList<>(1);
         for (Codec<?, ?> each : layout.codecs()) {
-            Saved<?, ?> contents = Saved.read(each, object, certain);
+            SavedContents<?, ?> contents = SavedContents.read(each, object, certain);
             if (contents != null) {
                 before.add(contents);
             }
@@ -91,9 +91,9 @@ public final class Touch {
     }
 
     /** Returns a new copy of the object's current contents. */
-    public List<Saved<?, ?>> currentContents() {
-        List<Saved<?, ?>> now = new ArrayList<>(before);
-        now.replaceAll(Saved::copyAgain);
+    public List<SavedContents<?, ?>> currentContents() {
+        List<SavedContents<?, ?>> now = new ArrayList<>(before);
+        now.replaceAll(SavedContents::copyAgain);
         return now;
     }
 }

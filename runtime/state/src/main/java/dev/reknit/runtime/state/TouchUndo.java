@@ -17,9 +17,9 @@ public final class TouchUndo extends Undo {
     private TouchUndo() {}
 
     public static void append(Touch touch, UndoLog log) {
-        log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
+        log.beginEntry(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(touch.object);
-        log.end(touch.certain ? PART : POSSIBLE_PART);
+        log.endEntry(touch.certain ? PART : POSSIBLE_PART);
         touch.reported = true;
     }
 
@@ -28,7 +28,7 @@ public final class TouchUndo extends Undo {
 
     /** These entries are in neither of the hashes that compare a replayed call with the original. */
     @Override
-    protected boolean isIn(Digested which) {
+    protected boolean isIn(DigestSelection which) {
         return false;
     }
 

@@ -7,7 +7,8 @@ import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.PartLayout.Role;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
+import dev.reknit.runtime.state.touches.RetainedParts;
 import dev.reknit.runtime.state.PartWalk.Depth;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -92,7 +93,7 @@ final class Touches {
     /** The views whose snapshots do not replace a touch; null until the outermost call has copied one. */
     private @Nullable Set<Object> copiedViews;
 
-    /** How much the running {@link #walk} has copied, as measured by {@link Saved#sizeOf}. */
+    /** How much the running {@link #walk} has copied, as measured by {@link SavedContents#sizeOf}. */
     private long copyCost;
 
     Touches(UndoLog log) {
@@ -190,7 +191,7 @@ final class Touches {
         PartWalk.Visitor copy = (part, layout, certain) -> {
             boolean isNewCopy = !tryReuseSnapshot(scope, part) && touches.add(part, layout, certain);
             if (isNewCopy) {
-                copyCost += Saved.sizeOf(part);
+                copyCost += SavedContents.sizeOf(part);
                 if (!certain && (part == object || depth == Depth.OBJECT)) {
                     charge(scope, part);
                 }
@@ -270,7 +271,7 @@ final class Touches {
         refreshLockedStates();
         for (int i = 0; i < lockedStates.size(); i++) {
             Object root = lockedStates.get(i).root();
-            Residence owner = root == null ? null : InstanceLock.of(root).residence();
+            CrossProcessLock owner = root == null ? null : InstanceLock.of(root).crossProcessLock();
             if (owner != null && owner.mayAdd(entity)) {
                 return true;
             }
@@ -279,7 +280,7 @@ final class Touches {
     }
 
     private void copyIfUnowned(LogScope scope, Object part) {
-        if (Keeper.of(part) == null && PartOwners.unlocked(part).isEmpty() && !scope.hasCopied(part)) {
+        if (ChangeTracker.of(part) == null && PartOwners.unlocked(part).isEmpty() && !scope.hasCopied(part)) {
             PartLayout layout = PartLayout.of(part).forWalk(part);
             scope.touches().add(part, layout, /* certain= */ true);
             if (layout.role() == Role.UNWOVEN && EntityTables.mayBeIn(part)) {
@@ -329,7 +330,7 @@ final class Touches {
 
     /** Copies the parts to which an unwoven object or class has retained references. */
     void touchKept(Object holder) {
-        if (!KeptParts.mayBeIn(holder)) {
+        if (!RetainedParts.mayBeIn(holder)) {
             return;
         }
         refreshLockedStates();
@@ -343,7 +344,7 @@ final class Touches {
         List<Object> parts;
         UndoLog paused = UndoLog.pause();
         try {
-            parts = KeptParts.in(holder, lockedStates);
+            parts = RetainedParts.in(holder, lockedStates);
         } finally {
             UndoLog.resume(paused);
         }
@@ -384,7 +385,7 @@ final class Touches {
             return false;
         }
         refreshLockedStates();
-        boolean isInDurableCallOrTransaction = !lockedStates.isEmpty() || log.unit() != null;
+        boolean isInDurableCallOrTransaction = !lockedStates.isEmpty() || log.transaction() != null;
         return isInDurableCallOrTransaction && !StateParts.isKnown(lockedStates, object) && !isInReplayableCall();
     }
 
@@ -457,7 +458,7 @@ final class Touches {
             if (each.membership(object) != Membership.UNKNOWN) {
                 continue;
             }
-            boolean isSearchCheaper = each.charge(object, Saved.sizeOf(object), callToken());
+            boolean isSearchCheaper = each.charge(object, SavedContents.sizeOf(object), callToken());
             if (isSearchCheaper) {
                 each.search(new LoggedEntries(log).wovenObjectsSince(scope.start()), List.of(object), callToken());
             }
@@ -585,7 +586,7 @@ final class Touches {
     /** Refills {@code lockedStates}. Needed before use, since the call may have locked further objects. */
     private void refreshLockedStates() {
         lockedStates.clear();
-        HeldLocks unit = log.unit();
+        HeldLocks unit = log.transaction();
         if (unit != null) {
             unit.forEachLock(addLockedState);
         }

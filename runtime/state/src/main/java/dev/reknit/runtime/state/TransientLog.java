@@ -31,13 +31,13 @@ public final class TransientLog {
     /** Marks a collection that was created for a transient field. */
     public static void created(@Nullable Object collection) {
         if (collection instanceof TrackedCollection && collection instanceof Marked marked) {
-            marked.reknit$mark(Keeper.OF_TRANSIENT);
+            marked.reknit$mark(ChangeTracker.OF_TRANSIENT);
         }
     }
 
     /** Returns whether an object is such a collection, and has not been saved as part of other state since. */
     public static boolean isUnsaved(@Nullable Object object) {
-        return object instanceof Marked marked && marked.reknit$mark() == Keeper.OF_TRANSIENT;
+        return object instanceof Marked marked && marked.reknit$mark() == ChangeTracker.OF_TRANSIENT;
     }
 
     /** Called after a read of a transient field. Copies the value if it is untracked data. */
@@ -67,8 +67,8 @@ public final class TransientLog {
     private static void write(
             Object holder, @Nullable Object reference, long bits, Class<?> owner, String name, @Nullable UndoLog log) {
         int writer = holder instanceof Tracked tracked ? tracked.reknit$assigned(name, thisThread()) : 0;
-        if (log != null && holder instanceof Marked marked && !log.births.isNewElseNote(marked)) {
-            log.begin(/* moreReferences= */ 5, /* moreNumbers= */ 2);
+        if (log != null && holder instanceof Marked marked && !log.newObjects.isNewElseNote(marked)) {
+            log.beginEntry(/* moreReferences= */ 5, /* moreNumbers= */ 2);
             log.put(isOtherThread(writer) ? AFTER_OTHER_THREAD : null);
             log.put(reference);
             log.put(name);
@@ -154,7 +154,7 @@ public final class TransientLog {
         }
 
         @Override
-        protected boolean isIn(Digested which) {
+        protected boolean isIn(DigestSelection which) {
             return false;
         }
 

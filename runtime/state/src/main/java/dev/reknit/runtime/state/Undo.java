@@ -15,8 +15,8 @@ public abstract class Undo {
     public static final Object WHOLE = new Object();
 
     // These fields cache the results of the methods below, which are needed for each entry of each journaled call.
-    final boolean isOfFields = isIn(Digested.FIELDS);
-    final boolean isOfCollections = isIn(Digested.COLLECTIONS);
+    final boolean isOfFields = isIn(DigestSelection.FIELDS);
+    final boolean isOfCollections = isIn(DigestSelection.COLLECTIONS);
     final int unhashedNumbers = unhashedNumberCount();
     final int key = keyAt();
     final boolean endsWithHolder = endsWithHolder();
@@ -63,8 +63,8 @@ public abstract class Undo {
     }
 
     /** Returns whether this kind of entry contributes to the given hash. */
-    protected boolean isIn(Digested which) {
-        return which != Digested.COLLECTIONS;
+    protected boolean isIn(DigestSelection which) {
+        return which != DigestSelection.COLLECTIONS;
     }
 
     /** Returns whether the entries describe state, so that {@link #changed} applies to them. */
@@ -77,7 +77,7 @@ public abstract class Undo {
      *
      * @param first the entry's first reference; null if it has none
      * @param last the entry's last reference
-     * @return the object, a {@link Several}, or this instance if the object is unknown
+     * @return the object, a {@link UndoGroup}, or this instance if the object is unknown
      */
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         return first instanceof TrackedCollection ? first : this;

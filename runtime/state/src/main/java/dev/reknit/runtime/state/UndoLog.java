@@ -58,19 +58,6 @@ import org.jspecify.annotations.Nullable;
  * no log, and {@code busy} is set, so calls open no scope. After the outermost scope, {@link #close} empties the log,
  * and {@link #finishOutermostCall} releases a transaction's locks, commits to shared stores, and runs deferred tasks.
  *
- * <h2>Names</h2>
- *
- * <p>Woven code and other modules link to the public methods, which therefore keep these older names:
- *
- * <ul>
- *   <li>{@code begin} and {@code end} enclose the writing of one entry. Scopes <i>open</i> and <i>close</i>.
- *   <li>{@link #mark()} is the position of the log's end. The mark of an object is its {@linkplain Marked ownership
- *       field}, and {@code newborn} returns the first value of that field.
- *   <li>{@code reach} and {@code meet} copy an untracked object that code has read, or received as a parameter.
- *   <li>A <i>unit</i> is a transaction. A <i>repeatable</i> call is a journaled call that recovery replays;
- *       {@code given} and {@code mapped} hash the values that it adds to collections.
- * </ul>
- *
  * <p>Not thread-safe: each thread has its own log.
  *
  * @hidden Linkage for woven code; not part of the API.
@@ -110,12 +97,12 @@ public final class UndoLog extends EntryStack {
     boolean keepsRedundant;
 
     /** The locks of the thread's current transaction; null outside a transaction. */
-    private @Nullable HeldLocks unit;
+    private @Nullable HeldLocks transaction;
 
     /** Commits the outermost call's changes to shared stores; null unless that call has used such a store. */
-    Residence.@Nullable Completion completion;
+    CrossProcessLock.@Nullable Completion completion;
 
-    /** Receives the values that a {@linkplain #beginRepeatable replayable} call writes; null outside such a call. */
+    /** Receives the values that a {@linkplain #beginReplayable replayable} call writes; null outside such a call. */
     private @Nullable WrittenValues writtenValues;
 
     /** The initial mark of objects that the replayable call creates. Valid while {@code writtenValues} is set. */
@@ -146,7 +133,7 @@ public final class UndoLog extends EntryStack {
     private final Touches touches = new Touches(this);
     final FailedRollback failedRollback = new FailedRollback(this);
 
-    public final Births births = new Births(this);
+    public final NewObjects newObjects = new NewObjects(this);
 
     public final ThreadWrites threads = ThreadWrites.of(this);
 
@@ -242,9 +229,9 @@ public final class UndoLog extends EntryStack {
         slot.opening(); // Sets this thread's flag, so that barriers look the log up.
         LogScope scope = scopes.next();
         scope.begin(plan, self, lock, epoch, initialMark);
-        Keeper keeper = lock == null ? null : lock.keeper();
-        if (keeper != null) {
-            initialMark = keeper.unnumbered();
+        ChangeTracker tracker = lock == null ? null : lock.changeTracker();
+        if (tracker != null) {
+            initialMark = tracker.unnumbered();
         }
         epoch = scopes.depth() == 0 ? epochs.outermost() : epochs.next();
         currentStamp = epoch;
@@ -256,7 +243,7 @@ public final class UndoLog extends EntryStack {
     /** Releases the lock of a call whose scope could not be opened. An outermost call also runs its completion. */
     void notOpened(InstanceLock lock, int heldBefore) {
         lock.leave(heldBefore);
-        if (completion != null && unit == null && depth() == 0) {
+        if (completion != null && transaction == null && depth() == 0) {
             finishOutermostCall(/* isRolledBack= */ true);
         }
     }
@@ -276,7 +263,7 @@ public final class UndoLog extends EntryStack {
             redo = null;
             arrays.clear();
             threads.clear();
-            births.clear();
+            newObjects.clear();
             interim.clear();
             clear();
         }
@@ -284,7 +271,7 @@ public final class UndoLog extends EntryStack {
 
     /** Releases the lock of a nested call, or passes it to the transaction if there is one. */
     void leave(InstanceLock lock, int heldBefore) {
-        HeldLocks around = unit;
+        HeldLocks around = transaction;
         if (around == null) {
             lock.leave(heldBefore);
         } else {
@@ -294,7 +281,7 @@ public final class UndoLog extends EntryStack {
 
     /** After the last scope: ends the transaction, commits to shared stores, and runs the deferred tasks. */
     void finishOutermostCall(boolean isRolledBack) {
-        Residence.Completion sharedCommit = completion;
+        CrossProcessLock.Completion sharedCommit = completion;
         try {
             if (sharedCommit != null) { // With G1, even a store of null has a barrier.
                 completion = null;
@@ -310,9 +297,9 @@ public final class UndoLog extends EntryStack {
     }
 
     private void endTransaction() {
-        HeldLocks ended = unit;
+        HeldLocks ended = transaction;
         if (ended != null) {
-            unit = null;
+            transaction = null;
             ended.release();
         }
     }
@@ -352,16 +339,16 @@ public final class UndoLog extends EntryStack {
      * @param level identifies the class in the object's hierarchy that declares the fields
      * @param stamp the object's previous stamp
      */
-    public void end(Tracked object, int level, long stamp) {
+    public void endEntry(Tracked object, int level, long stamp) {
         // The caller has reserved the last reference slot for the object.
         put(object);
         put((long) level);
         put(stamp);
-        int entryPosition = mark();
-        end(FieldsUndo.FIELDS);
+        int entryPosition = endPosition();
+        endEntry(FieldsUndo.FIELDS);
         // If an enclosing scope has saved the object too, it counts this entry as redundant, to be dropped later.
         if (scopes.depth() > 1 && epochs.isWithin(scopes.epochOf(0), stamp)) {
-            scopes.at(scopes.lastUpTo(stamp)).redundant.savedAgain(mark() - entryPosition);
+            scopes.at(scopes.lastUpTo(stamp)).redundant.savedAgain(endPosition() - entryPosition);
         }
     }
 
@@ -402,17 +389,17 @@ public final class UndoLog extends EntryStack {
     static void constructed(InstanceLock durable) {
         for (UndoLog log = LOGS.get(); log != null; log = log.hidden) {
             if (log.depth() > 0) {
-                log.births.constructed(durable);
+                log.newObjects.constructed(durable);
             }
         }
     }
 
     /** Completes the entry for a change of a collection, unless it only {@linkplain RepeatedWrites repeats} an older one. */
     public void endChange(Undo undo) {
-        end(undo);
+        endEntry(undo);
         threads.logged(undo);
-        if (mark() > RepeatedWrites.MIN_REFERENCES) {
-            RepeatedWrites repeated = scopes.innermost().redundant.repeatedWrites(currentStamp, mark());
+        if (endPosition() > RepeatedWrites.MIN_REFERENCES) {
+            RepeatedWrites repeated = scopes.innermost().redundant.repeatedWrites(currentStamp, endPosition());
             if (repeated != null) {
                 repeated.dropLast();
             }
@@ -422,13 +409,13 @@ public final class UndoLog extends EntryStack {
     // ---- copying untracked objects
 
     /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */
-    public static void reach(@Nullable Object object, UndoLog log) {
-        reach(null, object, log);
+    public static void copyRead(@Nullable Object object, UndoLog log) {
+        copyRead(null, object, log);
     }
 
-    /** Like {@link #reach(Object, UndoLog)}, given the object that holds the value, if that is known. */
-    public static void reach(@Nullable Object holder, @Nullable Object object, UndoLog log) {
-        if (log.unit != null) {
+    /** Like {@link #copyRead(Object, UndoLog)}, given the object that holds the value, if that is known. */
+    public static void copyRead(@Nullable Object holder, @Nullable Object object, UndoLog log) {
+        if (log.transaction != null) {
             ReadLog.obtained(object, log);
         }
         if (object != null
@@ -438,29 +425,29 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** Like {@link #reach(Object, UndoLog)}, for callers that do not have the log, such as constructors. */
-    public static void reach(@Nullable Object object) {
+    /** Like {@link #copyRead(Object, UndoLog)}, for callers that do not have the log, such as constructors. */
+    public static void copyRead(@Nullable Object object) {
         UndoLog log = current();
         if (log != null) {
-            reach(object, log);
+            copyRead(object, log);
         }
     }
 
     /**
-     * Like {@link #reach(Object, UndoLog)}, for a value that woven code reads from an array. A nested array is not
+     * Like {@link #copyRead(Object, UndoLog)}, for a value that woven code reads from an array. A nested array is not
      * copied, because its elements are logged one by one.
      */
-    public static void reachElement(@Nullable Object element, UndoLog log) {
+    public static void copyReadElement(@Nullable Object element, UndoLog log) {
         if (element != null && !element.getClass().isArray()) {
-            reach(element, log);
+            copyRead(element, log);
         }
     }
 
-    /** Like {@link #reachElement(Object, UndoLog)}, for constructors. */
-    public static void reachElement(@Nullable Object element) {
+    /** Like {@link #copyReadElement(Object, UndoLog)}, for constructors. */
+    public static void copyReadElement(@Nullable Object element) {
         UndoLog log = current();
         if (log != null) {
-            reachElement(element, log);
+            copyReadElement(element, log);
         }
     }
 
@@ -468,7 +455,7 @@ public final class UndoLog extends EntryStack {
      * Copies a parameter of a woven method if it is known to be state. The method may change the parameter without ever
      * reading it from a field.
      */
-    public static void meet(@Nullable Object parameter, UndoLog log) {
+    public static void copyArgument(@Nullable Object parameter, UndoLog log) {
         if (parameter != null) {
             LogScope innermost = log.scopes.innermost();
             if (parameter.getClass() != log.lastClassWithoutCopy && innermost.isCopiedByAnyEnclosing(parameter)) {
@@ -508,10 +495,10 @@ public final class UndoLog extends EntryStack {
         rollback.begin(failures, snapshots);
         try {
             rollback.separate(touched);
-            int touchesLeft = rollback.restoreTouches(touched, touched.size(), mark());
-            while (mark() > toPosition) {
+            int touchesLeft = rollback.restoreTouches(touched, touched.size(), endPosition());
+            while (endPosition() > toPosition) {
                 rollback.undoLast();
-                touchesLeft = rollback.restoreTouches(touched, touchesLeft, mark());
+                touchesLeft = rollback.restoreTouches(touched, touchesLeft, endPosition());
             }
             rollback.repairTables();
         } catch (VirtualMachineError exhausted) {
@@ -593,7 +580,7 @@ public final class UndoLog extends EntryStack {
      * Makes the open scopes {@linkplain InterimChanges report} their changes so far. Called before the scope of a
      * nested journaled call opens, whether that call is replayable or logs effects.
      */
-    public void beforeRepeatable() {
+    public void beforeReplayable() {
         for (int i = 0; i < depth(); i++) {
             scope(i).reportRecentTouches();
         }
@@ -601,19 +588,19 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Marks the innermost scope as that of a call that recovery will replay, until {@link #endRepeatable} or the end of
+     * Marks the innermost scope as that of a call that recovery will replay, until {@link #endReplayable} or the end of
      * the outermost scope.
      *
      * @param to receives the values that this thread adds to collections
      */
-    public void beginRepeatable(WrittenValues to) {
+    public void beginReplayable(WrittenValues to) {
         writtenValues = to;
         replayableInitialMark = initialMark;
         scopes.innermost().setJournaled();
     }
 
-    /** Ends the period that {@link #beginRepeatable} began. */
-    public void endRepeatable() {
+    /** Ends the period that {@link #beginReplayable} began. */
+    public void endReplayable() {
         writtenValues = null;
     }
 
@@ -622,7 +609,7 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Returns the receiver of a replayable call's writes; null outside such a call, and while logging is paused. */
-    public static @Nullable WrittenValues repeatable() {
+    public static @Nullable WrittenValues replayableWrites() {
         UndoLog log = current();
         return log == null ? null : log.writtenValues;
     }
@@ -636,23 +623,23 @@ public final class UndoLog extends EntryStack {
         return writtenValues != null && object.reknit$mark() == replayableInitialMark;
     }
 
-    /** Like {@link #repeatable()}, for the writes to a collection; null if it belongs to a transient field. */
-    private static @Nullable WrittenValues repeatable(Object collection) {
-        WrittenValues to = repeatable();
+    /** Like {@link #replayableWrites()}, for the writes to a collection; null if it belongs to a transient field. */
+    private static @Nullable WrittenValues replayableWrites(Object collection) {
+        WrittenValues to = replayableWrites();
         return to == null || TransientLog.isUnsaved(collection) ? null : to;
     }
 
     /** Records that an element or a key is added to a collection. */
-    public static void given(Object collection, @Nullable Object value) {
-        WrittenValues to = repeatable(collection);
+    public static void hashAdded(Object collection, @Nullable Object value) {
+        WrittenValues to = replayableWrites(collection);
         if (to != null) {
             to.given(value);
         }
     }
 
     /** Records that a map gets a value for a key that it already has, or that is recorded separately. */
-    public static void mapped(Object map, @Nullable Object key, @Nullable Object value) {
-        WrittenValues to = repeatable(map);
+    public static void hashMapped(Object map, @Nullable Object key, @Nullable Object value) {
+        WrittenValues to = replayableWrites(map);
         if (to != null) {
             to.mapped(key, value);
         }
@@ -663,8 +650,8 @@ public final class UndoLog extends EntryStack {
     /** Marks the innermost scope as that of a journaled call that logs effects, up to {@link #endRedo}. */
     public void beginRedo(RedoListener journal) {
         // LockWait lets another call overtake only one that has no entries. This empty entry prevents that.
-        begin(/* moreReferences= */ 0, /* moreNumbers= */ 0);
-        end(NOTHING);
+        beginEntry(/* moreReferences= */ 0, /* moreNumbers= */ 0);
+        endEntry(NOTHING);
         redo = journal;
         scopes.innermost().setJournaled();
     }
@@ -688,7 +675,7 @@ public final class UndoLog extends EntryStack {
 
     /** Returns whether a call may begin a transaction. Recovery and nested calls on the same object may not. */
     boolean mayJoinTransaction(Object self) {
-        return unit == null
+        return transaction == null
                 && !busy
                 && hidden == null
                 && suspended == null
@@ -697,17 +684,17 @@ public final class UndoLog extends EntryStack {
 
     /** Begins a transaction, which ends with the outermost scope, before the deferred tasks run. */
     void beginTransaction(HeldLocks begun) {
-        unit = begun;
+        transaction = begun;
     }
 
     /** Returns the locks of the current transaction, or null outside a transaction. */
-    public @Nullable HeldLocks unit() {
-        return unit;
+    public @Nullable HeldLocks transaction() {
+        return transaction;
     }
 
     /** Returns the locks of the calling thread's transaction, or null outside a transaction. */
     static @Nullable HeldLocks unitOfThread() {
-        return LOGS.get().unit;
+        return LOGS.get().transaction;
     }
 
     // ---- queries about the open scopes
@@ -744,9 +731,9 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Returns whether this thread is restoring or copying state in a call on a keeper's object. */
-    static boolean isRollingBack(Keeper keeper) {
+    static boolean isRollingBack(ChangeTracker tracker) {
         UndoLog log = LOGS.get();
-        return log.busy && log.scopes().isIn(keeper);
+        return log.busy && log.scopes().isIn(tracker);
     }
 
     /** Returns whether the innermost scope has changed an untracked collection that it has touched but not copied. */

@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 /** Lets a durable object reject the writes to its tracked parts. Thread-safe. */
 final class WriteGuard {
     /** The checks by the ids of their keepers. They outlast a keeper, whose parts have no owner during a reload. */
-    static final Cache<Long, Residence.Guard> CHECKS =
+    static final Cache<Long, CrossProcessLock.Guard> CHECKS =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     private WriteGuard() {}
 
     /** Throws if this thread must not write an object. Returns whether the object has a check. */
     static boolean check(Marked part) {
-        var check = Keeper.hasNumber(part) && !UndoLog.isPaused() ? CHECKS.getIfPresent(Keeper.ownerId(part)) : null;
+        var check = ChangeTracker.hasNumber(part) && !UndoLog.isPaused() ? CHECKS.getIfPresent(ChangeTracker.ownerId(part)) : null;
         if (check != null) {
             check.checkWrite(part);
         }
@@ -23,14 +23,14 @@ final class WriteGuard {
 
     /** Returns the shared object that has given a part its mark, also during a reload; null if that is unknown. */
     static @Nullable Object ownerOf(Marked part) {
-        Residence.Guard guard = Keeper.hasNumber(part) ? CHECKS.getIfPresent(Keeper.ownerId(part)) : null;
+        CrossProcessLock.Guard guard = ChangeTracker.hasNumber(part) ? CHECKS.getIfPresent(ChangeTracker.ownerId(part)) : null;
         return guard == null ? null : guard.owner();
     }
 
     /** Shows a part to its owner before a call logs or copies it. */
     static void beforeUse(Object object) {
-        if (object instanceof Marked part && Keeper.hasNumber(part)) {
-            Residence.Guard guard = CHECKS.getIfPresent(Keeper.ownerId(part));
+        if (object instanceof Marked part && ChangeTracker.hasNumber(part)) {
+            CrossProcessLock.Guard guard = CHECKS.getIfPresent(ChangeTracker.ownerId(part));
             if (guard != null) {
                 guard.beforeUse(part);
             }

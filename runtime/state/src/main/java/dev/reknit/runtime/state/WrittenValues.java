@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives the values that a call writes, for a hash that shows whether a replay of the call writes the same ones. The
  * {@link UndoLog} itself holds only the old values. Collections report values as they are changed, during a
- * {@linkplain UndoLog#beginRepeatable replayable call}; fields and arrays are
+ * {@linkplain UndoLog#beginReplayable replayable call}; fields and arrays are
  * {@linkplain UndoLog#digestSince(int, int, Digests, WrittenValues) examined afterwards}.
  *
  * @hidden Internal; not part of the API.

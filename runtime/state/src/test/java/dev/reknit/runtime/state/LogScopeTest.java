@@ -116,7 +116,7 @@ class LogScopeTest {
             Date reached = (Date) ((Woven) object.reference()).reference();
             reached.setTime(2);
             rolledBack(() -> {
-                UndoLog.meet(reached, UndoLog.ofThread());
+                UndoLog.copyArgument(reached, UndoLog.ofThread());
                 reached.setTime(3);
             });
             assertThat(date.getTime()).isEqualTo(2);
@@ -213,8 +213,8 @@ class LogScopeTest {
         UndoLog log = UndoLog.ofThread();
         Scope scope = Woven.GATE.open(object, null);
         object.number(1);
-        log.begin(0, 0);
-        log.end(new Undo() {
+        log.beginEntry(0, 0);
+        log.endEntry(new Undo() {
             @Override
             protected void undo(UndoLog from) {
                 throw new IllegalStateException("broken");
@@ -240,7 +240,7 @@ class LogScopeTest {
     void incompleteUndoEntry_isSkippedByRollback() {
         UndoLog log = UndoLog.ofThread();
         rolledBack(() -> {
-            log.begin(1, 1);
+            log.beginEntry(1, 1);
             log.put(this);
             log.put(7L);
             object.number(1);

@@ -102,7 +102,7 @@ class NestedDigestTest {
     private static long digestOfWrite(int[] array, int index) {
         long[] digest = new long[1];
         inScope(new Woven.Lower(), false, () -> {
-            int mark = log().mark();
+            int mark = log().endPosition();
             write(array, index, index);
             digest[0] = log().digestSince(mark);
         });

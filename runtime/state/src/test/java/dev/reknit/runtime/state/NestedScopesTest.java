@@ -68,12 +68,12 @@ class NestedScopesTest {
 
         inScope(object, true, () -> {
             date.setTime(2);
-            int once = UndoLog.ofThread().mark();
+            int once = UndoLog.ofThread().endPosition();
             for (int i = 0; i < 100; i++) {
                 int time = i;
                 inScope(object, false, () -> date.setTime(time));
             }
-            assertThat(UndoLog.ofThread().mark()).isEqualTo(once);
+            assertThat(UndoLog.ofThread().endPosition()).isEqualTo(once);
         });
 
         assertThat(date.getTime()).isEqualTo(1);
@@ -111,7 +111,7 @@ class NestedScopesTest {
                 Date given = dates.get(i % dates.size());
                 int time = i;
                 inScope(i % 3 == 0, () -> {
-                    UndoLog.meet(given, log());
+                    UndoLog.copyArgument(given, log());
                     given.setTime(time);
                 });
             }
@@ -153,7 +153,7 @@ class NestedScopesTest {
             for (int i = 0; i < 100; i++) {
                 inScope(object, true, holder::reference);
             }
-            assertThat(UndoLog.ofThread().mark()).isLessThan(8);
+            assertThat(UndoLog.ofThread().endPosition()).isLessThan(8);
         });
     }
 
@@ -167,7 +167,7 @@ class NestedScopesTest {
                 inScope(object, false, () -> write(array, 1, value));
                 write(array, 2, value);
             }
-            assertThat(UndoLog.ofThread().mark()).isLessThan(8);
+            assertThat(UndoLog.ofThread().endPosition()).isLessThan(8);
         });
 
         assertThat(array).containsExactly(1, 2, 3);
@@ -179,14 +179,14 @@ class NestedScopesTest {
 
         inScope(object, true, () -> {
             counter.number(1);
-            int once = UndoLog.ofThread().mark();
+            int once = UndoLog.ofThread().endPosition();
             for (int i = 0; i < 100; i++) {
                 inScope(object, false, () -> inScope(object, false, () -> counter.number(2)));
                 inScope(object, true, () -> counter.number(3));
                 assertThat(counter.number()).isEqualTo(2);
                 counter.number(4);
             }
-            assertThat(UndoLog.ofThread().mark()).isEqualTo(once);
+            assertThat(UndoLog.ofThread().endPosition()).isEqualTo(once);
         });
 
         assertThat(counter.number()).isZero();
@@ -200,7 +200,7 @@ class NestedScopesTest {
             for (int i = 0; i < 100; i++) {
                 inScope(object, false, () -> inScope(object, false, () -> counter.number(2)));
             }
-            assertThat(UndoLog.ofThread().mark()).isLessThan(16);
+            assertThat(UndoLog.ofThread().endPosition()).isLessThan(16);
         });
 
         assertThat(counter.number()).isZero();
@@ -279,8 +279,8 @@ class NestedScopesTest {
         inScope(true, () -> {
             Scope inner = Woven.GATE.open(new Woven(), null);
             write(array, 0, 1);
-            log().begin(0, 0);
-            log().end(exhausted);
+            log().beginEntry(0, 0);
+            log().endEntry(exhausted);
             ArrayLog.all(array);
             array[1] = 1;
             inner.failed(new IllegalStateException("inner"));
@@ -298,7 +298,7 @@ class NestedScopesTest {
             for (int i = 0; i < 70_000; i++) {
                 inScope(object, i % 2 == 0, () -> counter.number(2));
             }
-            assertThat(UndoLog.ofThread().mark()).isLessThan(16);
+            assertThat(UndoLog.ofThread().endPosition()).isLessThan(16);
         });
 
         assertThat(counter.number()).isZero();
@@ -314,7 +314,7 @@ class NestedScopesTest {
                 inScope(object, i % 5 == 0, () -> write(array, index, 1));
             }
             // Each individually logged element takes three references and two unused slots.
-            assertThat(UndoLog.ofThread().mark()).isLessThan(5 * 125 + 16);
+            assertThat(UndoLog.ofThread().endPosition()).isLessThan(5 * 125 + 16);
         });
 
         assertThat(array).containsOnly(0);

@@ -24,9 +24,9 @@ final class Plain implements Tracked {
     void number(int value) {
         UndoLog log = UndoLog.current();
         if (log != null && !log.isSaved(reknit$stamp)) {
-            log.begin(1, 3);
+            log.beginEntry(1, 3);
             log.put((long) number);
-            log.end(this, 1, reknit$stamp);
+            log.endEntry(this, 1, reknit$stamp);
             reknit$stamp = log.epoch();
         }
         number = value;

@@ -44,7 +44,7 @@ class RandomScopesTest {
                     array[random.nextInt(array.length)] = random.nextInt();
                 }
                 case 2 -> {
-                    UndoLog.reach(date, log());
+                    UndoLog.copyRead(date, log());
                     date.setTime(random.nextInt());
                 }
                 case 3 -> object.number(random.nextInt());

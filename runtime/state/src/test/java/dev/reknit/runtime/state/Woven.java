@@ -50,7 +50,7 @@ class Woven implements Tracked {
     Object reference() {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            UndoLog.reach(reference, log);
+            UndoLog.copyRead(reference, log);
         }
         return reference;
     }
@@ -71,11 +71,11 @@ class Woven implements Tracked {
 
     private static void reknit$save(Woven self, UndoLog log) {
         if (!log.isSaved(self.reknit$stamp)) {
-            log.begin(2, 4);
+            log.beginEntry(2, 4);
             log.put((long) self.number);
             log.put(Double.doubleToRawLongBits(self.fraction));
             log.put(self.reference);
-            log.end(self, 1, self.reknit$stamp);
+            log.endEntry(self, 1, self.reknit$stamp);
         }
         self.reknit$stamp = log.epoch();
     }
@@ -90,7 +90,7 @@ class Woven implements Tracked {
 
     @Override
     public void reknit$reach(UndoLog log) {
-        UndoLog.reach(reference, log);
+        UndoLog.copyRead(reference, log);
     }
 
     @Override
@@ -117,9 +117,9 @@ class Woven implements Tracked {
         void flag(boolean value) {
             UndoLog log = UndoLog.current();
             if (log != null && !log.isSaved(reknit$stamp)) {
-                log.begin(1, 3);
+                log.beginEntry(1, 3);
                 log.put(flag ? 1L : 0L);
-                log.end(this, 2, reknit$stamp);
+                log.endEntry(this, 2, reknit$stamp);
                 reknit$stamp = log.epoch();
             }
             flag = value;

@@ -61,7 +61,7 @@ public final class DiskFolder implements Folder {
         } catch (StoreLockedException e) {
             throw new StoreLockedException(e);
         } catch (IOException e) {
-            throw new StoreException("Cannot open the store in " + path + ": " + Advice.onFolder(e) + ".", e);
+            throw new StoreException("Cannot open the store in " + path + ": " + IoErrorAdvice.onFolder(e) + ".", e);
         }
     }
 

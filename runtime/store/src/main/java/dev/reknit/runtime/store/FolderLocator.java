@@ -44,11 +44,11 @@ public interface FolderLocator {
      *
      * @throws StoreException if it does not exist
      */
-    Folder look(String place);
+    Folder openForReading(String place);
 
-    /** As {@link #look}, but shows the files as of one moment until the folder is closed, if the location allows that. */
+    /** As {@link #openForReading}, but shows the files as of one moment until the folder is closed, if the location allows that. */
     default Folder snapshot(String place) {
-        return look(place);
+        return openForReading(place);
     }
 
     /**

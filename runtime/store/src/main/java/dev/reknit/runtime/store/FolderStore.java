@@ -111,13 +111,13 @@ public final class FolderStore implements Store {
     private static Log openLog(
             Folder folder, LogSettings settings, StoreEncryption secrets, Executor preparation, int firstSegmentBytes) {
         try {
-            return Log.open(folder, settings, 0, Reading.of(secrets), preparation, firstSegmentBytes);
+            return Log.open(folder, settings, 0, RecordSelection.of(secrets), preparation, firstSegmentBytes);
         } catch (StoreCorruptException damaged) {
             if (!CompactedDamage.discard(folder, secrets)) {
                 throw damaged;
             }
             Environment.current().publish(StoreCode.JOURNAL_DAMAGE_SKIPPED.at(folder, damaged.file()));
-            return Log.open(folder, settings, 0, Reading.of(secrets), preparation, firstSegmentBytes);
+            return Log.open(folder, settings, 0, RecordSelection.of(secrets), preparation, firstSegmentBytes);
         }
     }
 
@@ -274,7 +274,7 @@ public final class FolderStore implements Store {
                             || (each.endsWith(Snapshot.SUFFIX) && unknown.contains(each)))
                     .toList();
         } catch (IOException e) {
-            throw new StoreException("Cannot list the files in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot list the files in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 

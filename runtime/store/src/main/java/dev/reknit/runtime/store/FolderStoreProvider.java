@@ -1,6 +1,6 @@
 package dev.reknit.runtime.store;
 
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ public final class FolderStoreProvider implements StoreProvider {
         boolean isDone = false;
         try {
             if (!RecoveryStart.segmentsBefore(folder, Long.MAX_VALUE).isEmpty()) {
-                for (StoreLayout.JournalPruner each : Parts.of(StoreLayout.JournalPruner.class)) {
+                for (StoreLayout.JournalPruner each : Services.of(StoreLayout.JournalPruner.class)) {
                     each.prune(folder, settings);
                 }
             }

@@ -53,11 +53,11 @@ final class GrowingSegments {
     private long resume() throws IOException {
         LogRecovery recovery =
                 new LogRecovery(folder, settings, secrets, new FolderAccess(folder, secrets), settings.segmentBytes());
-        SegmentScan scan = recovery.scan(List.copyOf(firsts), Reading.of(secrets));
+        SegmentScan scan = recovery.scan(List.copyOf(firsts), RecordSelection.of(secrets));
         FileHeader header = Objects.requireNonNull(scan.header());
         written = scan.next() - 1;
         if (scan.flaw() != null) {
-            firsts.addAll(recovery.recover(0, Reading.of(secrets)).firsts());
+            firsts.addAll(recovery.recover(0, RecordSelection.of(secrets)).firsts());
         } else {
             continueAt(header, folder.open(scan.name()), scan.end(), scan.offsets());
         }
@@ -168,9 +168,9 @@ final class GrowingSegments {
         return newest;
     }
 
-    void read(long last, Reading reading) {
+    void read(long last, RecordSelection recordSelection) {
         if (!firsts.isEmpty()) {
-            LogReading.read(folder, firsts, last, reading);
+            LogReading.read(folder, firsts, last, recordSelection);
         }
     }
 

@@ -229,7 +229,7 @@ public final class InlineStore implements Store {
     }
 
     private String describe(Throwable cause) {
-        return "The store in " + folder + " has failed, and rejects writes: " + Advice.on(cause) + ".";
+        return "The store in " + folder + " has failed, and rejects writes: " + IoErrorAdvice.on(cause) + ".";
     }
 
     private void checkNotFailed() {
@@ -258,7 +258,7 @@ public final class InlineStore implements Store {
 
     @Override
     public void read(long from, RecordReader reader) {
-        segments.read(durable, new Reading(from, reader, secrets));
+        segments.read(durable, new RecordSelection(from, reader, secrets));
     }
 
     /**

@@ -148,8 +148,8 @@ final class JournalRepair {
             return false;
         }
         Long following = segments.higher(first);
-        Reading reading = secrets.encrypt() ? new Reading(0, (position, type, data) -> {}, secrets) : Reading.NOTHING;
-        SegmentScan scan = SegmentScan.of(folder, first, following == null ? 0 : following, reading);
+        RecordSelection recordSelection = secrets.encrypt() ? new RecordSelection(0, (position, type, data) -> {}, secrets) : RecordSelection.NOTHING;
+        SegmentScan scan = SegmentScan.of(folder, first, following == null ? 0 : following, recordSelection);
         last = scan.next() - 1;
         return !scan.isDamaged()
                 && Objects.requireNonNull(scan.header()).id() == id

@@ -54,7 +54,7 @@ final class KeyChange {
         if (folder.list().contains(FolderStore.STANDBY)) {
             throw new IOException("it is a standby; change the key of its primary");
         }
-        for (Flaw each : Verification.of(folder, keys).flaws()) {
+        for (Flaw each : StoreVerification.of(folder, keys).flaws()) {
             if (each.isDamage()) {
                 throw new StoreCorruptException(folder.toString(), each);
             }

@@ -68,7 +68,7 @@ public final class KeyRing implements KeyProvider {
                             + ". Put it there, or name another: reknit.store.<name>.encryption = file:<path>",
                     e);
         } catch (IOException e) {
-            throw new StoreException("Cannot read the key file " + file + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot read the key file " + file + ": " + IoErrorAdvice.on(e) + ".", e);
         }
         return new KeyRing("the key file " + file, text);
     }

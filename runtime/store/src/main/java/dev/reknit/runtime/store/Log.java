@@ -125,7 +125,7 @@ public final class Log implements AutoCloseable {
      * at whatever position it begins.
      */
     public static Log open(Folder folder, LogSettings settings) {
-        return open(folder, settings, 0, Reading.NOTHING, IoThread.executor());
+        return open(folder, settings, 0, RecordSelection.NOTHING, IoThread.executor());
     }
 
     /**
@@ -140,12 +140,12 @@ public final class Log implements AutoCloseable {
      * @throws StoreException if the folder cannot be read or written
      */
     public static Log open(Folder folder, LogSettings settings, long from, RecordReader reader) {
-        return open(folder, settings, from, new Reading(from, reader, StoreEncryption.NONE), IoThread.executor());
+        return open(folder, settings, from, new RecordSelection(from, reader, StoreEncryption.NONE), IoThread.executor());
     }
 
-    /** Opens the log with the reader and encryption of {@code reading}, and an executor that preallocates segments. */
-    static Log open(Folder folder, LogSettings settings, long from, Reading reading, Executor preparation) {
-        return open(folder, settings, from, reading, preparation, settings.segmentBytes());
+    /** Opens the log with the reader and encryption of {@code recordSelection}, and an executor that preallocates segments. */
+    static Log open(Folder folder, LogSettings settings, long from, RecordSelection recordSelection, Executor preparation) {
+        return open(folder, settings, from, recordSelection, preparation, settings.segmentBytes());
     }
 
     /** Opens the log; a new one gets a first segment of the given size. */
@@ -153,20 +153,20 @@ public final class Log implements AutoCloseable {
             Folder folder,
             LogSettings settings,
             long from,
-            Reading reading,
+            RecordSelection recordSelection,
             Executor preparation,
             int firstSegmentBytes) {
         try {
-            StoreEncryption secrets = reading.secrets();
+            StoreEncryption secrets = recordSelection.secrets();
             Folder writerFolder = folder instanceof RemoteFolder remote ? new ResumingFolder(remote) : folder;
             FolderAccess access = new FolderAccess(folder, secrets);
             JournalBounds.require(folder);
             LogRecovery.Recovered found =
-                    new LogRecovery(writerFolder, settings, secrets, access, firstSegmentBytes).recover(from, reading);
+                    new LogRecovery(writerFolder, settings, secrets, access, firstSegmentBytes).recover(from, recordSelection);
             JournalBounds bounds = Segments.orClose(found.segment().file(), () -> JournalBounds.reset(folder));
             return new Log(folder, writerFolder, settings, secrets, found, access, bounds, preparation);
         } catch (IOException e) {
-            throw new StoreException("Cannot open the journal in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot open the journal in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
@@ -175,7 +175,7 @@ public final class Log implements AutoCloseable {
         try {
             return Segments.in(folder).isEmpty();
         } catch (IOException e) {
-            throw new StoreException("Cannot list the segments in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot list the segments in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
@@ -312,7 +312,7 @@ public final class Log implements AutoCloseable {
      * @throws StoreException if a file cannot be read
      */
     public void read(long from, RecordReader reader) {
-        LogReading.read(folder, segmentStarts, durable(), new Reading(from, reader, secrets));
+        LogReading.read(folder, segmentStarts, durable(), new RecordSelection(from, reader, secrets));
     }
 
     /**
@@ -335,7 +335,7 @@ public final class Log implements AutoCloseable {
                 folder.sync();
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot prune the journal in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot prune the journal in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
@@ -361,7 +361,7 @@ public final class Log implements AutoCloseable {
                 eraseIn(first, Objects.requireNonNull(segmentStarts.higher(first)), eraser);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot erase records of the journal in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot erase records of the journal in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 

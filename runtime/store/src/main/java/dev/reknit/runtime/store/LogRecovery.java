@@ -58,7 +58,7 @@ final class LogRecovery {
      *
      * @param from the first record that must exist; 0 for wherever the journal begins
      */
-    Recovered recover(long from, Reading reading) throws IOException {
+    Recovered recover(long from, RecordSelection recordSelection) throws IOException {
         Segments.deleteTemporary(folder);
         SegmentErasure.deleteTemporary(folder);
         List<Long> firsts = Segments.in(folder);
@@ -73,7 +73,7 @@ final class LogRecovery {
                 from == 0 || firsts.get(0) <= from,
                 Segments.name(firsts.get(0)),
                 "the journal begins here, and records from " + from + " on are needed");
-        SegmentScan last = scan(firsts, reading);
+        SegmentScan last = scan(firsts, recordSelection);
         check(
                 last.next() >= from,
                 last.name(),
@@ -93,11 +93,11 @@ final class LogRecovery {
     }
 
     /** Checks that all segments are intact and contiguous, and returns the scan of the last one. */
-    SegmentScan scan(List<Long> firsts, Reading reading) throws IOException {
+    SegmentScan scan(List<Long> firsts, RecordSelection recordSelection) throws IOException {
         SegmentScan last = null;
         for (int i = 0; i < firsts.size(); i++) {
             long following = i == firsts.size() - 1 ? 0 : firsts.get(i + 1);
-            SegmentScan scan = SegmentScan.of(folder, firsts.get(i), following, reading);
+            SegmentScan scan = SegmentScan.of(folder, firsts.get(i), following, recordSelection);
             access.addSegment(scan.first(), scan.offsets());
             last = last == null ? scan : scan.after(last);
             if (last.flaw() != null && last.flaw().isDamage()) {

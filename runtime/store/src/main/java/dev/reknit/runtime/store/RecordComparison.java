@@ -53,7 +53,7 @@ final class RecordComparison {
             Long preceding = otherStarts.floor(start);
             if (preceding != null && preceding != start && preceding != lastScanned) {
                 lastScanned = preceding;
-                if (SegmentScan.of(other, preceding, 0, Reading.NOTHING).next() > start) {
+                if (SegmentScan.of(other, preceding, 0, RecordSelection.NOTHING).next() > start) {
                     return true;
                 }
             }

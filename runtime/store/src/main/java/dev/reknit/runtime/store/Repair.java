@@ -46,7 +46,7 @@ public final class Repair {
      * @param setAside the names of the files that were discarded, or copied before truncation; empty if nothing was
      *     damaged
      */
-    public record Report(Verification before, Verification after, List<String> setAside) {}
+    public record Report(StoreVerification before, StoreVerification after, List<String> setAside) {}
 
     /**
      * The planned effect of a repair.
@@ -147,15 +147,15 @@ public final class Repair {
      * @param found the result of verifying the store
      * @throws StoreException if a file cannot be read
      */
-    public static Plan plan(Folder folder, Verification found) {
+    public static Plan plan(Folder folder, StoreVerification found) {
         try {
-            RepairStep step = RepairStep.of(Verification.scans(folder, Reading.NOTHING), found.reach());
+            RepairStep step = RepairStep.of(StoreVerification.scans(folder, RecordSelection.NOTHING), found.reach());
             List<String> files = new ArrayList<>(damagedSnapshots(found));
             step.targets().forEach(each -> files.add(each.name()));
             step.afterDamage().forEach(each -> files.add(each.name()));
             return new Plan(step.first(), step.last(), files);
         } catch (IOException e) {
-            throw new StoreException("Cannot read the store in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot read the store in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
@@ -176,34 +176,34 @@ public final class Repair {
             for (String each : replaced) {
                 repair.setAside(each);
             }
-            Verification before = Verification.of(folder);
+            StoreVerification before = StoreVerification.of(folder);
             if (before.isDamaged()) {
                 RecoveryStart.delete(folder); // That note relies on snapshots that may be discarded now.
                 repair.setAsideSnapshots(before);
                 repair.repairLog(before);
                 JournalBounds.reset(folder);
             }
-            return new Report(before, Verification.of(folder), repair.asideNames);
+            return new Report(before, StoreVerification.of(folder), repair.asideNames);
         } catch (IOException e) {
-            throw new StoreException("Cannot repair the store in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot repair the store in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
-    private void setAsideSnapshots(Verification found) throws IOException {
+    private void setAsideSnapshots(StoreVerification found) throws IOException {
         for (String each : damagedSnapshots(found)) {
             setAside(each);
         }
     }
 
-    private static List<String> damagedSnapshots(Verification found) {
+    private static List<String> damagedSnapshots(StoreVerification found) {
         return found.flaws().stream()
                 .map(Flaw::file)
                 .filter(each -> each.endsWith(Snapshot.SUFFIX))
                 .toList();
     }
 
-    private void repairLog(Verification found) throws IOException {
-        RepairStep step = RepairStep.of(Verification.scans(folder, Reading.NOTHING), found.reach());
+    private void repairLog(StoreVerification found) throws IOException {
+        RepairStep step = RepairStep.of(StoreVerification.scans(folder, RecordSelection.NOTHING), found.reach());
         // The newest segment goes first, so that an interrupted repair leaves a store that is still seen as damaged.
         for (int i = step.afterDamage().size() - 1; i >= 0; i--) {
             setAside(step.afterDamage().get(i).name());

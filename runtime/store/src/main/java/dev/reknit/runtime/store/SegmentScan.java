@@ -28,9 +28,9 @@ record SegmentScan(
      *
      * @param first the number in its name
      * @param following the first number of the next segment, or 0 if this is the last
-     * @param reading selects the records to read
+     * @param recordSelection selects the records to read
      */
-    static SegmentScan of(Folder folder, long first, long following, Reading reading) throws IOException {
+    static SegmentScan of(Folder folder, long first, long following, RecordSelection recordSelection) throws IOException {
         String name = Segments.name(first);
         try (DataFile file = folder.open(name)) {
             FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first);
@@ -40,17 +40,17 @@ record SegmentScan(
                         first, null, first, 0, 0, false, Flaw.damaged(name, 0, flaw), new SegmentOffsets(first));
             }
             long size = Math.min(file.size(), header.extent());
-            SegmentScan scan = of(header, new Frames(file, size, header.id(), first), following, reading);
+            SegmentScan scan = of(header, new Frames(file, size, header.id(), first), following, recordSelection);
             return size == header.extent()
                     ? scan
                     : scan.with(Flaw.damaged(name, size, "the file ends here, its header says at " + header.extent()));
         }
     }
 
-    private static SegmentScan of(FileHeader header, Frames frames, long following, Reading reading)
+    private static SegmentScan of(FileHeader header, Frames frames, long following, RecordSelection recordSelection)
             throws IOException {
         String name = header.file();
-        Contents contents = new Contents(header, reading.secrets());
+        Contents contents = new Contents(header, recordSelection.secrets());
         SegmentOffsets offsets = new SegmentOffsets(header.number());
         boolean closed = false;
         long lastBatch = FileHeader.BYTES;
@@ -62,8 +62,8 @@ record SegmentScan(
                 offsets.addLost(sequence);
             }
             try {
-                if (!closed && sequence >= reading.from()) {
-                    reading.reader().read(sequence, frames.type(), frames.data(contents));
+                if (!closed && sequence >= recordSelection.from()) {
+                    recordSelection.reader().read(sequence, frames.type(), frames.data(contents));
                 }
             } catch (Contents.AlteredException e) {
                 Flaw altered = Flaw.damaged(name, offset, "" + e.getMessage());

@@ -74,7 +74,7 @@ public final class SharedFiles {
     /** Returns a failure and its remedy, without a final full stop. */
     public static String explain(Throwable failure) {
         boolean isOurs = failure instanceof StoreException || failure instanceof IllegalArgumentException;
-        return isOurs ? String.valueOf(failure.getMessage()).replaceFirst("\\.$", "") : Advice.on(failure);
+        return isOurs ? String.valueOf(failure.getMessage()).replaceFirst("\\.$", "") : IoErrorAdvice.on(failure);
     }
 
     /** Returns a description of this process and its machine. */

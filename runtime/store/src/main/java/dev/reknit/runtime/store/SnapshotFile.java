@@ -105,12 +105,12 @@ final class SnapshotFile {
      *
      * @return its description, or the first flaw found; the reader may already have received some records
      */
-    static Read read(Folder folder, long number, Extent extent, Reading reading) throws IOException {
-        return read(folder, FileHeader.Kind.SNAPSHOT, number, extent, reading);
+    static Read read(Folder folder, long number, Extent extent, RecordSelection recordSelection) throws IOException {
+        return read(folder, FileHeader.Kind.SNAPSHOT, number, extent, recordSelection);
     }
 
     /** Reads any file that is written like a snapshot. */
-    static Read read(Folder folder, FileHeader.Kind kind, long number, Extent extent, Reading reading)
+    static Read read(Folder folder, FileHeader.Kind kind, long number, Extent extent, RecordSelection recordSelection)
             throws IOException {
         String name = Segments.name(number, kind.suffix);
         try (DataFile file = folder.open(name)) {
@@ -120,7 +120,7 @@ final class SnapshotFile {
                 return new Read(null, Flaw.damaged(name, 0, flaw));
             }
             long size = file.size();
-            Flaw flaw = extent == Extent.HEADER ? null : readRecords(file, size, header, extent, reading);
+            Flaw flaw = extent == Extent.HEADER ? null : readRecords(file, size, header, extent, recordSelection);
             return new Read(Snapshot.of(header, size), flaw);
         }
     }
@@ -129,18 +129,18 @@ final class SnapshotFile {
      * Returns the first flaw, or null. A whole snapshot must end with a {@code CLOSED} record, at the end of its file.
      */
     private static @Nullable Flaw readRecords(
-            DataFile file, long size, FileHeader header, Extent extent, Reading reading) throws IOException {
-        Contents contents = new Contents(header, reading.secrets());
+            DataFile file, long size, FileHeader header, Extent extent, RecordSelection recordSelection) throws IOException {
+        Contents contents = new Contents(header, recordSelection.secrets());
         String name = header.file();
         int window = extent == Extent.FIRST_RECORD ? HEAD_BYTES : ReadAheadBuffer.BYTES;
         Frames frames = new Frames(file, size, header.id(), 1, window);
         // A reading that starts at the maximum position wants no records, so they are not decoded.
-        boolean wantsRecords = reading.from() < Long.MAX_VALUE;
+        boolean wantsRecords = recordSelection.from() < Long.MAX_VALUE;
         for (long offset = frames.nextOffset(); frames.next(); offset = frames.nextOffset()) {
             boolean isEndMarker = frames.type() == Frame.CLOSED;
             try {
                 if (wantsRecords && !isEndMarker) {
-                    reading.reader().read(frames.nextSequence() - 1, frames.type(), frames.data(contents));
+                    recordSelection.reader().read(frames.nextSequence() - 1, frames.type(), frames.data(contents));
                 }
             } catch (Contents.AlteredException e) {
                 return Flaw.damaged(name, offset, "" + e.getMessage());

@@ -51,7 +51,7 @@ public final class Snapshots {
             List<Long> numbers = numbers(folder);
             return new Snapshots(folder, form, numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1));
         } catch (IOException e) {
-            throw new StoreException("Cannot open the snapshots in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot open the snapshots in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
@@ -69,7 +69,7 @@ public final class Snapshots {
     static List<Snapshot> headers(Folder folder) throws IOException {
         List<Snapshot> found = new ArrayList<>();
         for (long each : numbers(folder)) {
-            Snapshot snapshot = SnapshotFile.read(folder, each, SnapshotFile.Extent.HEADER, Reading.NOTHING)
+            Snapshot snapshot = SnapshotFile.read(folder, each, SnapshotFile.Extent.HEADER, RecordSelection.NOTHING)
                     .snapshot();
             if (snapshot != null) {
                 found.add(snapshot);
@@ -84,7 +84,7 @@ public final class Snapshots {
             return SnapshotFile.write(folder, ++last, position, form, writer);
         } catch (IOException e) {
             throw new StoreException(
-                    "Cannot write snapshot " + last + " in " + folder + ": " + Advice.on(e)
+                    "Cannot write snapshot " + last + " in " + folder + ": " + IoErrorAdvice.on(e)
                             + ". Earlier snapshots are intact, and journaling continues.",
                     e);
         }
@@ -98,7 +98,7 @@ public final class Snapshots {
                 addTo(found, each);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot list the snapshots in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot list the snapshots in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
         return found;
     }
@@ -112,14 +112,14 @@ public final class Snapshots {
                 addTo(found, last);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot read snapshot " + last + " in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot read snapshot " + last + " in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
         return found.isEmpty() ? null : found.get(0);
     }
 
     private void addTo(List<Snapshot> found, long number) throws IOException {
         try {
-            SnapshotFile.Read read = SnapshotFile.read(folder, number, SnapshotFile.Extent.HEADER, Reading.NOTHING);
+            SnapshotFile.Read read = SnapshotFile.read(folder, number, SnapshotFile.Extent.HEADER, RecordSelection.NOTHING);
             if (read.snapshot() != null) {
                 found.add(read.snapshot());
             } else {
@@ -142,13 +142,13 @@ public final class Snapshots {
 
     private void read(Snapshot snapshot, SnapshotFile.Extent extent, RecordReader reader) {
         try {
-            Flaw flaw = SnapshotFile.read(folder, snapshot.number(), extent, new Reading(0, reader, form.secrets()))
+            Flaw flaw = SnapshotFile.read(folder, snapshot.number(), extent, new RecordSelection(0, reader, form.secrets()))
                     .flaw();
             if (flaw != null) {
                 throw new StoreCorruptException(folder.toString(), flaw);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot read " + snapshot.file() + " in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot read " + snapshot.file() + " in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
@@ -163,7 +163,7 @@ public final class Snapshots {
             // It was deleted before.
         } catch (IOException e) {
             throw new StoreException(
-                    "Cannot delete " + snapshot.file() + " in " + folder + ": " + Advice.on(e) + ".", e);
+                    "Cannot delete " + snapshot.file() + " in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 }

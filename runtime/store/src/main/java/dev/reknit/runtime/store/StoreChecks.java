@@ -1,6 +1,6 @@
 package dev.reknit.runtime.store;
 
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.StorageKeys;
 import java.io.IOException;
@@ -79,7 +79,7 @@ final class StoreChecks {
         settings.bytes("cacheBytes", 0, 0);
         settings.duration("cacheIdle", Duration.ZERO);
         if (!settings.textOfPart("backup.to").isEmpty()) {
-            Parts.of(StoreLayout.JournalPruner.class).forEach(each -> each.validate(settings));
+            Services.of(StoreLayout.JournalPruner.class).forEach(each -> each.validate(settings));
         }
     }
 

@@ -87,7 +87,7 @@ public final class StoreCopy {
             JournalBounds.reset(to);
             CopyId.assign(to);
         } catch (IOException e) {
-            throw new StoreException("Cannot copy the store in " + from + " to " + to + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot copy the store in " + from + " to " + to + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
@@ -160,14 +160,14 @@ public final class StoreCopy {
 
     /** Scans the last segment of a log that may be in use. Throws only if several scans show the same damage. */
     static SegmentScan scanNewest(Folder from, long first) throws IOException {
-        SegmentScan scan = SegmentScan.of(from, first, 0, Reading.NOTHING);
+        SegmentScan scan = SegmentScan.of(from, first, 0, RecordSelection.NOTHING);
         int same = 1;
         while (scan.flaw() != null && scan.flaw().isDamage()) {
             if (same == CONFIRMING_SCANS) {
                 throw new StoreCorruptException(from.toString(), scan.flaw());
             }
             LockSupport.parkNanos(BETWEEN_SCANS_NANOS);
-            SegmentScan again = SegmentScan.of(from, first, 0, Reading.NOTHING);
+            SegmentScan again = SegmentScan.of(from, first, 0, RecordSelection.NOTHING);
             same = scan.flaw().equals(again.flaw()) ? same + 1 : 1;
             scan = again;
         }

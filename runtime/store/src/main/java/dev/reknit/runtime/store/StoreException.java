@@ -23,6 +23,6 @@ public class StoreException extends FaultToleranceException {
      * @param what the failed operation, as the beginning of a sentence
      */
     public static StoreException on(String what, IOException cause) {
-        return new StoreException(what + ": " + Advice.on(cause) + ".", cause);
+        return new StoreException(what + ": " + IoErrorAdvice.on(cause) + ".", cause);
     }
 }

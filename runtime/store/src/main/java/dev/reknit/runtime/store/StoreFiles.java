@@ -172,7 +172,7 @@ public final class StoreFiles {
             long first = segmentStarts.get(i);
             boolean isLast = i == segmentStarts.size() - 1;
             long following =
-                    isLast ? SegmentScan.of(folder, first, 0, Reading.NOTHING).next() : segmentStarts.get(i + 1);
+                    isLast ? SegmentScan.of(folder, first, 0, RecordSelection.NOTHING).next() : segmentStarts.get(i + 1);
             if (following > from) {
                 RecordEraser later =
                         (position, type, data) -> position < from ? null : eraser.remains(position, type, data);
@@ -221,7 +221,7 @@ public final class StoreFiles {
         List<Long> segmentStarts = Segments.in(folder);
         SegmentScan last = segmentStarts.isEmpty()
                 ? null
-                : SegmentScan.of(folder, segmentStarts.get(segmentStarts.size() - 1), 0, Reading.NOTHING);
+                : SegmentScan.of(folder, segmentStarts.get(segmentStarts.size() - 1), 0, RecordSelection.NOTHING);
         return last != null && last.next() > last.first() && last.closed();
     }
 

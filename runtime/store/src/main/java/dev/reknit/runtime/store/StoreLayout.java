@@ -266,7 +266,7 @@ public final class StoreLayout {
             return null;
         }
         long number = Long.parseLong(name.substring(0, name.indexOf('.')));
-        return SnapshotFile.read(folder, kind, number, SnapshotFile.Extent.ALL, Reading.NOTHING)
+        return SnapshotFile.read(folder, kind, number, SnapshotFile.Extent.ALL, RecordSelection.NOTHING)
                 .flaw();
     }
 

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.store;
 
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
@@ -81,7 +81,7 @@ public final class StoreSettings {
      * the store.
      */
     public <S> List<S> service(Class<S> type) {
-        return Parts.of(type, loader);
+        return Services.of(type, loader);
     }
 
     /** Returns a trimmed string. */

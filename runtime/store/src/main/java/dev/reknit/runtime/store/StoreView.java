@@ -100,7 +100,7 @@ public final class StoreView implements Store {
             scans.forEach(each -> view.access.noteLost(each.offsets()));
             return view;
         } catch (IOException e) {
-            throw new StoreException("Cannot read the store in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot read the store in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 
@@ -108,12 +108,12 @@ public final class StoreView implements Store {
     private static List<SegmentScan> scans(Folder folder) throws IOException {
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             try {
-                return Verification.scans(folder, Reading.NOTHING);
+                return StoreVerification.scans(folder, RecordSelection.NOTHING);
             } catch (NoSuchFileException pruned) {
                 continue;
             }
         }
-        return Verification.scans(folder, Reading.NOTHING);
+        return StoreVerification.scans(folder, RecordSelection.NOTHING);
     }
 
     /** Returns the damage or the incomplete write at which the log ends; null if there is neither. */
@@ -151,7 +151,7 @@ public final class StoreView implements Store {
     @Override
     public void read(long from, RecordReader reader) {
         if (!segmentStarts.isEmpty()) {
-            LogReading.read(folder, segmentStarts, last, new Reading(from, reader, secrets));
+            LogReading.read(folder, segmentStarts, last, new RecordSelection(from, reader, secrets));
         }
     }
 
@@ -161,10 +161,10 @@ public final class StoreView implements Store {
             for (long first : segmentStarts) {
                 Long following = segmentStarts.higher(first);
                 SegmentScan unused = SegmentScan.of(
-                        folder, first, following == null ? 0 : following, new Reading(first, reader, secrets));
+                        folder, first, following == null ? 0 : following, new RecordSelection(first, reader, secrets));
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot read the journal in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot read the journal in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.StorageKeys;
 import dev.reknit.runtime.event.StoreCode;
@@ -332,7 +332,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             // The site comes first, since it has the later state.
             decorators(settings).forEach(each -> each.checkNew(settings, location));
             if (hasBackups) {
-                Parts.of(StoreLayout.JournalPruner.class).forEach(each -> each.checkNew(settings, location));
+                Services.of(StoreLayout.JournalPruner.class).forEach(each -> each.checkNew(settings, location));
             }
         }
     }
@@ -412,7 +412,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private static Map<String, StoreProvider> providers(@Nullable ClassLoader loader) {
         Map<String, StoreProvider> byType = new TreeMap<>();
-        Parts.of(StoreProvider.class, loader, "store.FolderStoreProvider")
+        Services.of(StoreProvider.class, loader, "store.FolderStoreProvider")
                 .forEach(each -> byType.putIfAbsent(each.type(), each));
         return byType;
     }
@@ -448,7 +448,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     /** Returns the decorators on the class path. Rejects shipping settings if the decorator for shipping is missing. */
     private static List<StoreDecorator> decorators(StoreSettings settings) {
-        List<StoreDecorator> found = Parts.of(StoreDecorator.class, settings.loader());
+        List<StoreDecorator> found = Services.of(StoreDecorator.class, settings.loader());
         List<String> shipping = Providers.bundled(StoreDecorator.class.getSimpleName());
         if (found.stream().noneMatch(each -> shipping.contains(each.getClass().getName()))) {
             for (String key : StorageKeys.OF_PARTS) {

@@ -25,19 +25,19 @@
  *   <li>Writing the journal: {@code Log}, {@code LogSettings}, {@code LogWriter}, {@code GroupCommitQueue},
  *       {@code Batch}, {@code Waiters}, {@code StagedRecords}, {@code Segment}, {@code Segments},
  *       {@code SegmentErasure}, {@code JournalBounds}, {@code FencingTokens}.
- *   <li>Reading the journal: {@code LogRecovery}, {@code LogReading}, {@code Reading}, {@code LogCursor},
+ *   <li>Reading the journal: {@code LogRecovery}, {@code LogReading}, {@code RecordSelection}, {@code LogCursor},
  *       {@code SegmentScan}, {@code SegmentOffsets}, {@code RecoveryStart}.
  *   <li>Snapshots: {@code Snapshots}, {@code SnapshotFile}, {@code SnapshotBlocks}, {@code SnapshotForm},
  *       {@code SpareBuffers}.
  *   <li>Encryption: {@code StoreEncryption}, {@code FileCipher}, {@code KeyProvider}, {@code KeyRing},
  *       {@code KeyChange}, {@code Reencryption}.
- *   <li>Verification and repair: {@code Verification}, {@code Flaw}, {@code Repair}, {@code RepairStep},
+ *   <li>Verification and repair: {@code StoreVerification}, {@code Flaw}, {@code Repair}, {@code RepairStep},
  *       {@code JournalRepair}, {@code SegmentMerge}, {@code CompactedDamage}.
  *   <li>Copies and backups: {@code StoreCopy}, {@code StoreFiles}, {@code CopyId}, {@code UnfinishedRestore},
  *       {@code BackupFile}, {@code BackupFileReader}, {@code BackupFileWriter}, {@code PackedRecord},
  *       {@code HistoryFiles}, {@code RecordComparison}.
  *   <li>Failures: {@code StoreException}, {@code StoreCorruptException}, {@code StoreFailedException},
- *       {@code StoreLockedException}, {@code Advice}.
+ *       {@code StoreLockedException}, {@code IoErrorAdvice}.
  * </ul>
  */
 @NullMarked

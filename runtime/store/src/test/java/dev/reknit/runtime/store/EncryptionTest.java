@@ -131,7 +131,7 @@ class EncryptionTest {
         bare[first + 21] = 4; // an unknown encoding
         for (byte[] each : List.of(swapped, renamed, changed, bare)) {
             disk.put(SEGMENT, sealed(each, first, second));
-            assertThat(Verification.of(disk.open()).flaws()).as("without a key").isEmpty();
+            assertThat(StoreVerification.of(disk.open()).flaws()).as("without a key").isEmpty();
             disk.crash(0);
             try (FolderStore store = open(Keys.of("k1"))) {
                 assertThatThrownBy(() -> records(store))
@@ -201,7 +201,7 @@ class EncryptionTest {
         file[FileHeader.BYTES + 300] ^= 1;
         disk.put(SEGMENT, file);
         try (Folder folder = disk.open()) {
-            assertThat(Verification.of(folder).isDamaged()).isTrue();
+            assertThat(StoreVerification.of(folder).isDamaged()).isTrue();
             assertThat(Repair.of(folder).after().isDamaged()).isFalse();
         }
         try (FolderStore store = open(Keys.of("k1"))) {

@@ -182,7 +182,7 @@ class FlippedBytesTest {
     /** Returns the files of a journal, after a clean close or as a killed process leaves them. */
     private static Map<String, byte[]> log(boolean closed) {
         SimulatedDisk disk = new SimulatedDisk();
-        Log log = Log.open(disk.open(), SETTINGS, 0, Reading.NOTHING, Runnable::run);
+        Log log = Log.open(disk.open(), SETTINGS, 0, RecordSelection.NOTHING, Runnable::run);
         for (int i = 1; i <= RECORDS - LAST_BATCH; i++) {
             log.append(1, ByteBuffer.wrap(bytes("record " + i)), Durability.SYNC);
         }

@@ -27,7 +27,7 @@ class JournalBoundsTest {
     private final Folder folder = disk.open();
 
     private static Log open(Folder folder) {
-        return Log.open(folder, SETTINGS, 0, Reading.NOTHING, Runnable::run);
+        return Log.open(folder, SETTINGS, 0, RecordSelection.NOTHING, Runnable::run);
     }
 
     private static void append(Log log, int records) {
@@ -57,7 +57,7 @@ class JournalBoundsTest {
         assertThatThrownBy(() -> open(folder))
                 .isInstanceOfSatisfying(
                         StoreCorruptException.class, e -> assertThat(e.file()).isEqualTo(name));
-        assertThat(Verification.of(folder).flaws())
+        assertThat(StoreVerification.of(folder).flaws())
                 .contains(StoreLayout.checkBounds(folder).get(0));
         assertThatThrownBy(() -> StoreCopy.make(folder, new SimulatedDisk().open()))
                 .isInstanceOf(StoreCorruptException.class);
@@ -82,7 +82,7 @@ class JournalBoundsTest {
         fill(17);
         folder.delete("journal-1-15.bounds");
 
-        assertThat(Verification.of(folder).flaws()).isEmpty();
+        assertThat(StoreVerification.of(folder).flaws()).isEmpty();
         try (Log log = open(folder)) {
             assertThat(bounds(folder)).containsExactly("journal-1-15.bounds");
             folder.delete("journal-1-15.bounds");

@@ -77,7 +77,7 @@ class KilledProcessTest {
             }
         };
         try (DiskFolder disk = DiskFolder.open(folder)) {
-            assertThat(Verification.of(disk).snapshots()).as(where).hasSameSizeAs(Snapshots.numbers(disk));
+            assertThat(StoreVerification.of(disk).snapshots()).as(where).hasSameSizeAs(Snapshots.numbers(disk));
             Log.open(disk, KilledWriter.SETTINGS, 0, reader).close();
         }
         for (int i = 0; i < KilledWriter.THREADS; i++) {

@@ -81,7 +81,7 @@ abstract class LogScenario implements CrashScenario {
     static Log open(Folder folder, List<Entry> found) {
         RecordReader reader = (position, type, data) -> found.add(
                 new Entry(position, StandardCharsets.UTF_8.decode(data).toString()));
-        return Log.open(folder, SETTINGS, 0, new Reading(0, reader, StoreEncryption.NONE), Runnable::run);
+        return Log.open(folder, SETTINGS, 0, new RecordSelection(0, reader, StoreEncryption.NONE), Runnable::run);
     }
 
     /**

@@ -33,7 +33,7 @@ class RepairTest {
      * and 29. Adds a snapshot unless {@code snapshotAt} is 0.
      */
     private static void fill(Folder folder, int snapshotAt) {
-        try (Log log = Log.open(folder, SETTINGS, 0, Reading.NOTHING, Runnable::run)) {
+        try (Log log = Log.open(folder, SETTINGS, 0, RecordSelection.NOTHING, Runnable::run)) {
             for (int i = 1; i <= RECORDS; i++) {
                 log.append(1, ByteBuffer.allocate(40).putLong(0, i), Durability.SYNC);
             }
@@ -90,7 +90,7 @@ class RepairTest {
                                     + " 10 is not valid, and all before record 15 were durable. Nothing has been changed."
                                     + " Run: reknit repair a simulated disk --from TARGET, with its backups or its shipped site."
                                     + " Without --from, the damaged data is lost.");
-            Verification found = Verification.of(folder);
+            StoreVerification found = StoreVerification.of(folder);
             assertThat(found.isDamaged()).isTrue();
             assertThat(found.last()).isEqualTo(9);
 
@@ -130,7 +130,7 @@ class RepairTest {
             }
             StoreLayout.deleteBounds(folder); // As in a store of an earlier release.
             last = segmentsLeft == 0 ? 0 : segments.get(segmentsLeft) - 1;
-            assertThat(Verification.of(folder).flaws()).singleElement().matches(Flaw::isDamage);
+            assertThat(StoreVerification.of(folder).flaws()).singleElement().matches(Flaw::isDamage);
         }
         Folder opened = disk.open();
         assertThatThrownBy(() -> FolderStore.open(opened, FolderStoreSettings.DEFAULTS.withLog(SETTINGS)))
@@ -156,7 +156,7 @@ class RepairTest {
             damage(folder, Segments.name(29), 134);
             Repair.of(folder);
             assertThat(read(folder, RECORDS + 1)).isEmpty();
-            assertThat(Verification.of(folder).first()).isEqualTo(RECORDS + 1);
+            assertThat(StoreVerification.of(folder).first()).isEqualTo(RECORDS + 1);
         }
     }
 
@@ -236,7 +236,7 @@ class RepairTest {
         public void recover(Folder folder) {
             if (ready) {
                 Repair.of(folder);
-                assertThat(Verification.of(folder).isDamaged()).isFalse();
+                assertThat(StoreVerification.of(folder).isDamaged()).isFalse();
                 assertThat(read(folder, snapshot == 0 ? 0 : snapshot + 1)).isEqualTo(expected());
             }
         }

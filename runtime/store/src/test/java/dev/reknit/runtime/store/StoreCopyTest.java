@@ -59,7 +59,7 @@ class StoreCopyTest {
                     Path target = temporary.resolve("copy" + i);
                     try (DiskFolder copy = DiskFolder.open(target)) {
                         StoreCopy.make(new ReadOnlyFolder(folder), copy);
-                        assertThat(Verification.of(copy, keys).flaws()).isEmpty();
+                        assertThat(StoreVerification.of(copy, keys).flaws()).isEmpty();
                     }
                     try (FolderStore copy = FolderStore.open(target, settings)) {
                         assertThat(copy.durable()).isGreaterThanOrEqualTo(acknowledged);
@@ -83,7 +83,7 @@ class StoreCopyTest {
             Folder stopped = new StoppedFolder(copy);
             assertThatThrownBy(() -> StoreCopy.make(new ReadOnlyFolder(folder), stopped))
                     .isInstanceOf(StoreException.class);
-            assertThat(Verification.of(copy).isDamaged()).isTrue();
+            assertThat(StoreVerification.of(copy).isDamaged()).isTrue();
         }
         assertThatThrownBy(() -> FolderStore.open(target, FolderStoreSettings.DEFAULTS))
                 .isInstanceOf(StoreCorruptException.class);

@@ -15,7 +15,7 @@ public final class Mutant extends ClassLoader {
             "dev.reknit.runtime.atomic.",
             "dev.reknit.runtime.journal.",
             "dev.reknit.runtime.redundancy.",
-            "dev.reknit.runtime.Parts", // It instantiates the classes above.
+            "dev.reknit.runtime.Services", // It instantiates the classes above.
             "dev.reknit.testkit.crash.");
 
     private final List<Mutation> mutations;

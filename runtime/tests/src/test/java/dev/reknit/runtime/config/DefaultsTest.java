@@ -8,7 +8,7 @@ import com.acme.Remote;
 import dev.reknit.Backoff;
 import dev.reknit.Configured;
 import dev.reknit.Retry;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.event.Event;
@@ -184,7 +184,7 @@ class DefaultsTest {
     }
 
     private static Set<String> explicit(String method) throws NoSuchMethodException {
-        return Declared.of(Unwoven.class.getMethod(method)).explicit(Retry.class);
+        return AnnotationLookup.of(Unwoven.class.getMethod(method)).explicit(Retry.class);
     }
 
     private static void set(String key, String value) {

@@ -6,7 +6,7 @@ import static dev.reknit.runtime.Admission.QUIET;
 
 import dev.reknit.runtime.Gate;
 import dev.reknit.runtime.Run;
-import dev.reknit.runtime.Way;
+import dev.reknit.runtime.PolicyChain;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -28,7 +28,7 @@ public class Template implements Guarded {
 
     @Override
     public @Nullable Object call(Script script) throws Throwable {
-        Way way = null;
+        PolicyChain chain = null;
         long ticket0 = NOT_ENTERED;
         long ticket1 = NOT_ENTERED;
         Run run = null;
@@ -36,24 +36,24 @@ public class Template implements Guarded {
             Object result;
             try {
                 if (run == null) {
-                    way = CALL.way(this);
-                    ticket0 = way.slot0.enter(this, script);
-                    ticket1 = way.slot1.enter(this, script);
+                    chain = CALL.chain(this);
+                    ticket0 = chain.slot0.enter(this, script);
+                    ticket1 = chain.slot1.enter(this, script);
                 }
                 result = reknit$call(script);
             } catch (Throwable failure) {
                 long[] tickets = {ticket0, ticket1};
-                run = CALL.failed(run, way, tickets, failure, this, new Object[] {script});
+                run = CALL.failed(run, chain, tickets, failure, this, new Object[] {script});
                 continue;
             }
-            if (run == null && way != null && (ticket1 == QUIET || way.slot1.leave(ticket1, this, script))) {
+            if (run == null && chain != null && (ticket1 == QUIET || chain.slot1.leave(ticket1, this, script))) {
                 ticket1 = LEFT;
-                if (ticket0 == QUIET || way.slot0.leave(ticket0, this, script)) {
+                if (ticket0 == QUIET || chain.slot0.leave(ticket0, this, script)) {
                     return result;
                 }
             }
             long[] tickets = {ticket0, ticket1};
-            run = CALL.returned(run, way, tickets, result, this, new Object[] {script});
+            run = CALL.returned(run, chain, tickets, result, this, new Object[] {script});
         } while (!run.isOver());
         return run.value();
     }
@@ -64,25 +64,25 @@ public class Template implements Guarded {
 
     @Override
     public @Nullable Object begun(Script script) throws Throwable {
-        Way way = null;
+        PolicyChain chain = null;
         long ticket = NOT_ENTERED;
         Run run = null;
         do {
             Object result;
             try {
                 if (run == null) {
-                    way = BEGUN.begin(this);
-                    ticket = way == null ? QUIET : way.slot0.enter(this, script);
+                    chain = BEGUN.begin(this);
+                    ticket = chain == null ? QUIET : chain.slot0.enter(this, script);
                 }
                 result = reknit$begun(script);
             } catch (Throwable failure) {
-                run = BEGUN.failed(run, way, Gate.tickets(way, ticket), failure, this, new Object[] {script});
+                run = BEGUN.failed(run, chain, Gate.tickets(chain, ticket), failure, this, new Object[] {script});
                 continue;
             }
-            if (run == null && (way == null || ticket == QUIET || way.slot0.leave(ticket, this, script))) {
+            if (run == null && (chain == null || ticket == QUIET || chain.slot0.leave(ticket, this, script))) {
                 return result;
             }
-            run = BEGUN.returned(run, way, Gate.tickets(way, ticket), result, this, new Object[] {script});
+            run = BEGUN.returned(run, chain, Gate.tickets(chain, ticket), result, this, new Object[] {script});
         } while (!run.isOver());
         return run.value();
     }
@@ -94,28 +94,28 @@ public class Template implements Guarded {
     @Override
     @SuppressWarnings("unchecked")
     public CompletionStage<@Nullable Object> stage(Script script) throws Throwable {
-        Way way = null;
+        PolicyChain chain = null;
         long ticket0 = NOT_ENTERED;
         long ticket1 = NOT_ENTERED;
         CompletionStage<@Nullable Object> stage;
         try {
-            way = STAGE.way(this);
-            ticket0 = way.slot0.enter(this, script);
-            ticket1 = way.slot1.enter(this, script);
+            chain = STAGE.chain(this);
+            ticket0 = chain.slot0.enter(this, script);
+            ticket1 = chain.slot1.enter(this, script);
             stage = reknit$stage(script);
         } catch (Throwable failure) {
             long[] tickets = {ticket0, ticket1};
             return (CompletionStage<@Nullable Object>)
-                    STAGE.stageFailed(way, tickets, failure, this, new Object[] {script});
+                    STAGE.stageFailed(chain, tickets, failure, this, new Object[] {script});
         }
-        if (Gate.succeededAlready(stage) && (ticket1 == QUIET || way.slot1.leave(ticket1, this, script))) {
+        if (Gate.succeededAlready(stage) && (ticket1 == QUIET || chain.slot1.leave(ticket1, this, script))) {
             ticket1 = LEFT;
-            if (ticket0 == QUIET || way.slot0.leave(ticket0, this, script)) {
+            if (ticket0 == QUIET || chain.slot0.leave(ticket0, this, script)) {
                 return stage;
             }
         }
         long[] tickets = {ticket0, ticket1};
-        return (CompletionStage<@Nullable Object>) STAGE.staged(way, tickets, stage, this, new Object[] {script});
+        return (CompletionStage<@Nullable Object>) STAGE.staged(chain, tickets, stage, this, new Object[] {script});
     }
 
     private CompletionStage<@Nullable Object> reknit$stage(Script script) throws Throwable {
@@ -125,23 +125,23 @@ public class Template implements Guarded {
     @Override
     @SuppressWarnings("unchecked")
     public Future<@Nullable Object> future(Script script) throws Throwable {
-        Way way = null;
+        PolicyChain chain = null;
         long ticket = NOT_ENTERED;
         Future<@Nullable Object> future;
         try {
-            way = FUTURE.begin(this);
-            ticket = way == null ? QUIET : way.slot0.enter(this, script);
+            chain = FUTURE.begin(this);
+            ticket = chain == null ? QUIET : chain.slot0.enter(this, script);
             future = reknit$future(script);
         } catch (Throwable failure) {
             return (Future<@Nullable Object>)
-                    FUTURE.stageFailed(way, Gate.tickets(way, ticket), failure, this, new Object[] {script});
+                    FUTURE.stageFailed(chain, Gate.tickets(chain, ticket), failure, this, new Object[] {script});
         }
         if (Gate.succeededAlready(future)
-                && (way == null || ticket == QUIET || way.slot0.leave(ticket, this, script))) {
+                && (chain == null || ticket == QUIET || chain.slot0.leave(ticket, this, script))) {
             return future;
         }
         return (Future<@Nullable Object>)
-                FUTURE.staged(way, Gate.tickets(way, ticket), future, this, new Object[] {script});
+                FUTURE.staged(chain, Gate.tickets(chain, ticket), future, this, new Object[] {script});
     }
 
     @SuppressWarnings("unchecked")

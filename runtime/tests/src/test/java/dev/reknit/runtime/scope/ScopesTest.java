@@ -15,7 +15,7 @@ import dev.reknit.Locked;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitException;
 import dev.reknit.RateLimitType;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.Reknit;
@@ -281,9 +281,9 @@ class ScopesTest {
     @ParameterizedTest
     @ValueSource(classes = {Service.class, Client.class})
     void composedName_stillAppliesToTheBreaker(Class<?> type) throws Exception {
-        Declared declared = Declared.of(type.getMethod("composed"));
-        assertThat(declared.annotation(CircuitBreaker.class).name()).isEqualTo("stock");
-        assertThat(declared.annotation(RateLimit.class).name()).isEmpty();
+        AnnotationLookup annotationLookup = AnnotationLookup.of(type.getMethod("composed"));
+        assertThat(annotationLookup.annotation(CircuitBreaker.class).name()).isEqualTo("stock");
+        assertThat(annotationLookup.annotation(RateLimit.class).name()).isEmpty();
     }
 
     private static int keys() {

@@ -38,7 +38,7 @@ class AtomicDefectsTest {
 
     static final List<Defect> OF_ONE_STORE = Sampled.of(List.of(
             defect("the changes are not read", "LogIndex", "read", "committed", SKIPPED),
-            defect("calls of a unit are in the log by themselves, too", "JournalGate", "open", "unit", NULL)));
+            defect("calls of a unit are in the log by themselves, too", "JournalGate", "open", "transaction", NULL)));
 
     static final List<Defect> OF_RECOVERY = List.of(
             defect("what is not decided counts", "LoggedObject", "checkpointed", "ofUnit", SKIPPED),
@@ -47,12 +47,12 @@ class AtomicDefectsTest {
     static final List<Defect> OF_SEVERAL = Sampled.of(List.of(
             defect("told before the decision is safe", "AtomicUnit", "finish", "awaitDecision", SKIPPED),
             defect("decided before the others are safe", "StoreParticipant", "awaitPrepared", "awaitDurable", SKIPPED),
-            defect("nobody asks who has decided", "SharedUnits", "settle", "isDecided", SKIPPED)));
+            defect("nobody asks who has decided", "TwoPhaseCommits", "settle", "isDecided", SKIPPED)));
 
     static final List<Defect> OF_RANDOM_UNITS = Sampled.of(List.of(
             defect("the changes are not read", "LogIndex", "read", "committed", SKIPPED),
             defect("decided before the others are safe", "StoreParticipant", "awaitPrepared", "awaitDurable", SKIPPED),
-            defect("calls of a unit are made again, too", "JournalGate", "open", "unit", NULL)));
+            defect("calls of a unit are made again, too", "JournalGate", "open", "transaction", NULL)));
 
     @ParameterizedTest
     @FieldSource("OF_RANDOM_UNITS")

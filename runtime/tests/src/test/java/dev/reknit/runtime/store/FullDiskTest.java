@@ -30,7 +30,7 @@ class FullDiskTest {
 
     /** Opens a journal whose first preallocation the test runs. */
     private Log open(Runnable beforeLaterAttempts) {
-        return Log.open(disk.open(), SETTINGS, 0, Reading.NOTHING, task -> {
+        return Log.open(disk.open(), SETTINGS, 0, RecordSelection.NOTHING, task -> {
             if (!firstAttempt.complete(task)) {
                 beforeLaterAttempts.run();
                 task.run();

@@ -431,7 +431,7 @@ class StoresTest {
                 new FileSystemException("a", null, "Read-only file system"), "Remount the file system",
                 new AccessDeniedException("a"), "give the user of this process read and write access",
                 new NoSuchFileException("a"), "has been deleted, or the file system is gone");
-        advice.forEach((failure, text) -> assertThat(Advice.on(failure)).contains(text));
+        advice.forEach((failure, text) -> assertThat(IoErrorAdvice.on(failure)).contains(text));
     }
 
     @Test

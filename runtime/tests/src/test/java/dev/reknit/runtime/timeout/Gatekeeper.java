@@ -1,7 +1,7 @@
 package dev.reknit.runtime.timeout;
 
 import dev.reknit.runtime.Admission;
-import dev.reknit.runtime.Detour;
+import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
@@ -64,7 +64,7 @@ public final class Gatekeeper implements PolicyFactory<Gatekeeper.Guarded> {
                 return new Admission() {
                     @Override
                     public long enter(@Nullable Object self, @Nullable Object key) {
-                        throw Detour.TAKEN;
+                        throw SlowPathSignal.TAKEN;
                     }
 
                     @Override

@@ -7,8 +7,8 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.StoreEvent;
-import dev.reknit.runtime.state.Keeper;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.ChangeTracker;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.scenarios.BeforeLoading;
 import dev.reknit.scenarios.OwnWeaver;
 import dev.reknit.scenarios.durable.Depot.Parcel;
@@ -37,7 +37,7 @@ class MovedPartsTest {
     /** The first depot starts with parcel 0. Returns the run, which has ended. */
     private Run run(End end, BiConsumer<Depot, Depot> program) {
         Run run = Run.in(folder);
-        try (Environment.Binding strict = Verification.enable(Environment.current(), Verification.Level.STRICT)) {
+        try (Environment.Binding strict = VerificationMode.enable(Environment.current(), VerificationMode.Level.STRICT)) {
             Depot from = new Depot("from");
             from.in(0, new Parcel());
             program.accept(from, new Depot("to"));
@@ -93,8 +93,8 @@ class MovedPartsTest {
             to.weigh(0);
             Checkpoints.checkpoint(from);
 
-            assertThat(Keeper.of(to.parcel(0))).isSameAs(Keeper.of(to));
-            assertThat(Keeper.sharing(to.parcel(0))).isEmpty();
+            assertThat(ChangeTracker.of(to.parcel(0))).isSameAs(ChangeTracker.of(to));
+            assertThat(ChangeTracker.sharing(to.parcel(0))).isEmpty();
         });
     }
 

@@ -57,7 +57,7 @@ class ShippedMetadataTest {
                     SOURCES.put(
                             name.replaceAll("^java/|\\.java$", "").replace('/', '.'),
                             Files.readString(each.getValue()));
-                } else if (name.endsWith(".Parts")) {
+                } else if (name.endsWith(".Services")) {
                     Files.readAllLines(each.getValue()).stream()
                             .filter(line -> line.matches("\\w.*"))
                             .forEach(PARTS::add);

@@ -24,13 +24,13 @@ class ClonedMachineTest {
         Duration interval = Duration.ofSeconds(2);
         try (Site site = Site.at(above.resolve("site").toString(), null);
                 DiskFolder folder = DiskFolder.open(above.resolve("store"))) {
-            Terms.Term term = new Tenure(site, folder, 0, Terms.Guard.NONE, interval, time).begin(() -> {});
-            String primary = Heartbeat.read(site, 1).place().replace(Tenure.boot(), "another boot");
+            Terms.Term term = new ShippingGrant(site, folder, 0, Terms.Guard.NONE, interval, time).begin(() -> {});
+            String primary = Heartbeat.read(site, 1).place().replace(ShippingGrant.boot(), "another boot");
             ShippingListener beating = () -> assertThatNoException()
                     .isThrownBy(() ->
                             new Heartbeat(term, primary, time.nanoTime(), interval, 0, 0, false, false, "").send(site));
             beating.progress();
-            Tenure starting = new Tenure(site, folder, 0, Terms.Guard.NONE, interval, time);
+            ShippingGrant starting = new ShippingGrant(site, folder, 0, Terms.Guard.NONE, interval, time);
 
             assertThatThrownBy(() -> starting.begin(beating))
                     .isInstanceOf(StoreFailedException.class)

@@ -44,9 +44,9 @@ final class FirstPlace implements AutoCloseable {
 
     private void open() throws IOException {
         store = new PinnedStore(FolderStore.open(disk.open(), SETTINGS));
-        Tenure tenure =
-                new Tenure(site, store.files(), store.durable(), Terms.Guard.NONE, Duration.ofSeconds(30), time);
-        shipper = new Shipper(store, site, tenure, time, null, () -> {});
+        ShippingGrant grant =
+                new ShippingGrant(site, store.files(), store.durable(), Terms.Guard.NONE, Duration.ofSeconds(30), time);
+        shipper = new Shipper(store, site, grant, time, null, () -> {});
         sweeper = new Sweeper(site, grace, () -> {});
     }
 

@@ -9,7 +9,7 @@ import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFailedException;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.sites.Launcher;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
@@ -73,7 +73,7 @@ abstract class SiteContract {
                     .replace("sftp:", "SFTP:")
                     .replace("=/", "=file:///");
             Launcher.in(folder).run(0, "standby", typed, "--to", "second", "--once");
-            assertThat(Verification.of(new ReadOnlyFolder(folder.resolve("second")))
+            assertThat(StoreVerification.of(new ReadOnlyFolder(folder.resolve("second")))
                             .last())
                     .isEqualTo(first.counted);
         }
@@ -185,7 +185,7 @@ abstract class SiteContract {
     }
 
     static void checkWhole(Folder folder) {
-        assertThat(Verification.of(folder).flaws()).isEmpty();
+        assertThat(StoreVerification.of(folder).flaws()).isEmpty();
     }
 
     boolean checkRules(FirstPlace first, SimulatedDisk disk) throws IOException {

@@ -124,18 +124,18 @@ class SiteUseTest {
     @Test
     void crashedHolder_isSucceededFromAnotherFolderAfterItsSilence(@TempDir Path moved) throws IOException {
         try (Folder from = DiskFolder.open(moved.resolve("from"))) {
-            tenure(from).begin(() -> {});
-            tenure(from).begin(() -> {});
+            grant(from).begin(() -> {});
+            grant(from).begin(() -> {});
             assertThat(clock.nanos).as("the same folder does not wait").isZero();
         }
         try (Folder to = DiskFolder.open(Files.move(moved.resolve("from"), moved.resolve("to")))) {
-            assertThat(tenure(to).begin(() -> {}).token()).isEqualTo(3);
+            assertThat(grant(to).begin(() -> {}).token()).isEqualTo(3);
             assertThat(Duration.ofNanos(clock.nanos)).hasSeconds(50);
         }
     }
 
-    private Tenure tenure(Folder store) throws IOException {
-        return new Tenure(site, store, 0, Terms.Guard.NONE, Duration.ofSeconds(30), clock);
+    private ShippingGrant grant(Folder store) throws IOException {
+        return new ShippingGrant(site, store, 0, Terms.Guard.NONE, Duration.ofSeconds(30), clock);
     }
 
     @Test

@@ -2,10 +2,10 @@ package dev.reknit.runtime.state;
 
 /**
  * A hand-written equivalent of a woven object, with one data field and the mark that change tracking uses. All
- * instances share one {@code Keeper}.
+ * instances share one {@code ChangeTracker}.
  */
 public class Kept implements Marked {
-    static final Keeper KEEPER = new Keeper() {
+    static final ChangeTracker KEEPER = new ChangeTracker() {
         @Override
         protected void told(Marked object) {
             ((Kept) object).told = true;
@@ -20,7 +20,7 @@ public class Kept implements Marked {
     final void write(int value) {
         field = value;
         if (mark < 0) {
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
     }
 

@@ -6,7 +6,7 @@ import dev.reknit.runtime.bulkhead.BulkheadNumbers;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
@@ -14,8 +14,8 @@ import java.util.List;
 /** Validates uses of {@link Bulkhead}. */
 public final class BulkheadCheck implements Check {
     @Override
-    public void check(Subject subject, Problems problems) {
-        AnnotationValues bulkhead = subject.annotation();
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues bulkhead = annotationUse.annotation();
         BulkheadNumbers numbers = new BulkheadNumbers(
                 (int) bulkhead.number("value"),
                 (int) bulkhead.number("waitingTaskQueue"),
@@ -23,32 +23,32 @@ public final class BulkheadCheck implements Check {
                 bulkhead.number("gracePeriod"));
         List<Violation> violations = numbers.violations();
         for (Violation each : violations) {
-            problems.error(subject.declaration(), each);
+            problems.error(annotationUse.declaration(), each);
         }
-        Scopes.checkNamed(subject, problems);
-        Scopes.checkKeyType(subject, false, problems);
+        Scopes.checkNamed(annotationUse, problems);
+        Scopes.checkKeyType(annotationUse, false, problems);
         if (violations.isEmpty()) {
-            warnOfNoEffect(subject, numbers, problems);
+            warnOfNoEffect(annotationUse, numbers, problems);
         }
     }
 
-    private static void warnOfNoEffect(Subject subject, BulkheadNumbers numbers, Problems problems) {
-        AnnotationValues bulkhead = subject.annotation();
-        Subject declaration = subject.declaration();
+    private static void warnOfNoEffect(AnnotationUse annotationUse, BulkheadNumbers numbers, Problems problems) {
+        AnnotationValues bulkhead = annotationUse.annotation();
+        AnnotationUse declaration = annotationUse.declaration();
         if (numbers.maxWait() > 0 && numbers.waitingTaskQueue() == 0) {
             problems.warning(
                     declaration,
                     "maxWait",
                     numbers.maxWait(),
                     "has no effect with waitingTaskQueue = 0, which disables the queue; set waitingTaskQueue");
-        } else if (subject.isOwn()
+        } else if (annotationUse.isOwn()
                 && bulkhead.isWritten("waitingTaskQueue")
                 && numbers.waitingTaskQueue() > 0
                 && numbers.maxWait() == 0
-                && !subject.guarded().isAsynchronous()
-                && !DeferredWork.isGuarded(subject.guarded(), subject.index())) {
+                && !annotationUse.guarded().isAsynchronous()
+                && !DeferredWork.isGuarded(annotationUse.guarded(), annotationUse.index())) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     "waitingTaskQueue",
                     numbers.waitingTaskQueue(),
                     "has no effect with maxWait = 0 on a method that does not return a stage; set maxWait");

@@ -7,7 +7,7 @@ import dev.reknit.runtime.circuitbreaker.BreakerNumbers;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.time.temporal.ChronoUnit;
@@ -16,24 +16,24 @@ import java.util.List;
 /** Validates uses of {@link CircuitBreaker}. */
 public final class CircuitBreakerCheck implements Check {
     @Override
-    public void check(Subject subject, Problems problems) {
-        AnnotationValues breaker = subject.annotation();
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues breaker = annotationUse.annotation();
         for (Violation each : numbers(breaker).violations()) {
-            problems.error(subject.declaration(), each);
+            problems.error(annotationUse.declaration(), each);
         }
         for (Violation each : numbers(breaker)
                 .violations(breaker.number("minimumCalls"), breaker.real("delayFactor"), breaker.number("maxDelay"))) {
-            problems.error(subject.declaration(), each);
+            problems.error(annotationUse.declaration(), each);
         }
-        FailureLists failures = new FailureLists(subject, problems, "failOn", "skipOn");
+        FailureLists failures = new FailureLists(annotationUse, problems, "failOn", "skipOn");
         if (breaker.number("slowCall") == 0) {
             failures.checkNotEmpty();
         }
         failures.checkContradictions();
         failures.checkTimeouts();
-        failures.checkOccurrence(List.of(subject.guarded()));
-        Scopes.checkNamed(subject, problems);
-        warnOfNoEffect(subject.declaration(), problems);
+        failures.checkOccurrence(List.of(annotationUse.guarded()));
+        Scopes.checkNamed(annotationUse, problems);
+        warnOfNoEffect(annotationUse.declaration(), problems);
     }
 
     private static BreakerNumbers numbers(AnnotationValues breaker) {
@@ -57,12 +57,12 @@ public final class CircuitBreakerCheck implements Check {
         return ChronoUnit.valueOf(breaker.constant(attribute));
     }
 
-    private static void warnOfNoEffect(Subject subject, Problems problems) {
-        AnnotationValues breaker = subject.annotation();
+    private static void warnOfNoEffect(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues breaker = annotationUse.annotation();
         if (breaker.number("slowCall") == 0) {
             for (String each : List.of("slowCallUnit", "slowCallRatio")) {
                 warn(
-                        subject,
+                        annotationUse,
                         problems,
                         each,
                         "has no effect with slowCall = 0, where calls are not timed; set slowCall");
@@ -70,25 +70,25 @@ public final class CircuitBreakerCheck implements Check {
         }
         if (breaker.constant("window").equals("COUNT")) {
             for (String each : List.of("windowDuration", "windowDurationUnit")) {
-                warn(subject, problems, each, "has no effect with window = COUNT; write window = TIME, or remove it");
+                warn(annotationUse, problems, each, "has no effect with window = COUNT; write window = TIME, or remove it");
             }
         } else {
-            Units.check(subject, problems, "windowDurationUnit", List.of("windowDuration"));
+            Units.check(annotationUse, problems, "windowDurationUnit", List.of("windowDuration"));
         }
         if (breaker.real("delayFactor") == 1) {
             warn(
-                    subject,
+                    annotationUse,
                     problems,
                     "maxDelay",
                     "has no effect with delayFactor = 1, where the open time does not grow; set delayFactor");
         }
-        Units.check(subject, problems, "delayUnit", List.of("delay"));
-        Units.check(subject, problems, "trialTimeoutUnit", List.of("trialTimeout"));
+        Units.check(annotationUse, problems, "delayUnit", List.of("delay"));
+        Units.check(annotationUse, problems, "trialTimeoutUnit", List.of("trialTimeout"));
     }
 
-    private static void warn(Subject subject, Problems problems, String attribute, String message) {
-        if (subject.annotation().isWritten(attribute)) {
-            problems.warning(subject, attribute, subject.annotation().value(attribute), message);
+    private static void warn(AnnotationUse annotationUse, Problems problems, String attribute, String message) {
+        if (annotationUse.annotation().isWritten(attribute)) {
+            problems.warning(annotationUse, attribute, annotationUse.annotation().value(attribute), message);
         }
     }
 }

@@ -5,7 +5,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;
@@ -16,7 +16,7 @@ import net.bytebuddy.jar.asm.Type;
 /** Validates uses of {@link Classify}. */
 public final class ClassifyCheck implements Check {
     @Override
-    public void check(Subject at, Problems problems) {
+    public void check(AnnotationUse at, Problems problems) {
         if (at.field() != null && at.field().annotation(Marks.REDUNDANT).isEmpty()) {
             problems.error(at, "is on a field that is not @Redundant; put it on the guarded methods");
         }
@@ -36,7 +36,7 @@ public final class ClassifyCheck implements Check {
         checkPredicate(at, problems, "retryIf");
     }
 
-    private static void checkPredicate(Subject at, Problems problems, String attribute) {
+    private static void checkPredicate(AnnotationUse at, Problems problems, String attribute) {
         String name = at.annotation().text(attribute);
         if (name.isEmpty() || !at.hierarchy().isComplete()) {
             return;

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.check.policy;
 
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationModel.EnumValue;
 import dev.reknit.weaver.model.ClassModel;
@@ -23,7 +23,7 @@ final class FallbackAdvice {
 
     private FallbackAdvice() {}
 
-    static void warn(Subject at, Problems problems, MethodModel fallback) {
+    static void warn(AnnotationUse at, Problems problems, MethodModel fallback) {
         String modifier = fallback.isStatic()
                 ? "static"
                 : fallback.has(Opcodes.ACC_PRIVATE) ? "private" : fallback.has(Opcodes.ACC_FINAL) ? "final" : "";

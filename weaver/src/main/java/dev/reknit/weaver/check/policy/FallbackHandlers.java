@@ -2,7 +2,7 @@ package dev.reknit.weaver.check.policy;
 
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.ClassModel;
@@ -18,16 +18,16 @@ final class FallbackHandlers {
 
     private FallbackHandlers() {}
 
-    static void check(Subject subject, Problems problems, Type handler) {
-        ClassModel type = subject.index().find(handler.getInternalName()).orElse(null);
+    static void check(AnnotationUse annotationUse, Problems problems, Type handler) {
+        ClassModel type = annotationUse.index().find(handler.getInternalName()).orElse(null);
         if (type == null) {
             return;
         }
         String unusable = unusable(type);
         if (unusable != null) {
-            problems.error(subject.declaration(), "value", handler, "a concrete class", unusable);
+            problems.error(annotationUse.declaration(), "value", handler, "a concrete class", unusable);
         }
-        checkResult(subject, problems, handler);
+        checkResult(annotationUse, problems, handler);
     }
 
     static @Nullable String unusable(ClassModel type) {
@@ -54,9 +54,9 @@ final class FallbackHandlers {
         return type.annotations().stream().anyMatch(each -> each.descriptor().startsWith(STEREOTYPE));
     }
 
-    private static void checkResult(Subject subject, Problems problems, Type handler) {
-        Types types = subject.types();
-        MethodModel method = subject.guarded();
+    private static void checkResult(AnnotationUse annotationUse, Problems problems, Type handler) {
+        Types types = annotationUse.types();
+        MethodModel method = annotationUse.guarded();
         TypeUse given =
                 types.argument(new TypeUse.Named(handler.getInternalName(), List.of()), "dev/reknit/FallbackHandler");
         TypeUse result = Signatures.sourceResult(method);
@@ -67,7 +67,7 @@ final class FallbackHandlers {
         boolean fits = Signatures.hasNoResult(method) || isForAnyResult || fitsResult(types, method, given);
         if (!fits) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "value",
                     handler,
                     "FallbackHandler<" + Types.boxed(result).display() + ">",

@@ -4,9 +4,9 @@ import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Hierarchy.Located;
-import dev.reknit.weaver.check.Namesakes;
+import dev.reknit.weaver.check.LookalikeExceptions;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.Declarations;
@@ -26,24 +26,24 @@ final class FallbackMethods {
     static final String ATTRIBUTE = "fallbackMethod";
     private static final Type THROWABLE = Type.getObjectType("java/lang/Throwable");
 
-    private final Subject subject;
+    private final AnnotationUse annotationUse;
     private final Problems problems;
     private final FailureLists failures;
     private final Types types;
     private final Hierarchy hierarchy;
     private final String name;
 
-    FallbackMethods(Subject subject, Problems problems, FailureLists failures) {
-        this.subject = subject;
+    FallbackMethods(AnnotationUse annotationUse, Problems problems, FailureLists failures) {
+        this.annotationUse = annotationUse;
         this.problems = problems;
         this.failures = failures;
-        this.types = subject.types();
-        this.hierarchy = subject.hierarchy();
-        this.name = subject.annotation().text(ATTRIBUTE);
+        this.types = annotationUse.types();
+        this.hierarchy = annotationUse.hierarchy();
+        this.name = annotationUse.annotation().text(ATTRIBUTE);
     }
 
     void check() {
-        MethodModel method = subject.guarded();
+        MethodModel method = annotationUse.guarded();
         List<Located> named = hierarchy.methods(name);
         List<MethodModel> fitting = fitting(named, method);
         if (!fitting.isEmpty()) {
@@ -95,7 +95,7 @@ final class FallbackMethods {
     /** Returns the failure type that a matching fallback takes; null if it has no failure parameter. */
     private @Nullable Type failureParameter(MethodModel fallback) {
         Type[] taken = parameters(fallback);
-        return Arrays.equals(taken, parameters(subject.guarded())) ? null : taken[taken.length - 1];
+        return Arrays.equals(taken, parameters(annotationUse.guarded())) ? null : taken[taken.length - 1];
     }
 
     /** Whether a fallback takes the method's parameters, optionally followed by the failure. */
@@ -113,35 +113,35 @@ final class FallbackMethods {
      */
     private Type[] parameters(MethodModel method) {
         Type[] all = method.parameters();
-        return subject.guarded().isSuspend() && method.isSuspend() ? Arrays.copyOf(all, all.length - 1) : all;
+        return annotationUse.guarded().isSuspend() && method.isSuspend() ? Arrays.copyOf(all, all.length - 1) : all;
     }
 
     private void checkCandidate(MethodModel fallback) {
-        MethodModel method = subject.guarded();
+        MethodModel method = annotationUse.guarded();
         if (fallback.name().equals(method.name()) && fallback.descriptor().equals(method.descriptor())) {
             error(
                     allowedSignatures(),
                     "is the guarded method itself"
-                            + (subject.isOwn()
+                            + (annotationUse.isOwn()
                                     ? "; name another"
                                     : "; make it private, so that the annotation of the class does not"
                                             + " apply to it"));
             return;
         }
-        StandIn.check(subject, problems, ATTRIBUTE, fallback);
-        FallbackAdvice.warn(subject, problems, fallback);
-        Transactions.warnOfClassTransaction(subject, problems, fallback);
+        StandIn.check(annotationUse, problems, ATTRIBUTE, fallback);
+        FallbackAdvice.warn(annotationUse, problems, fallback);
+        Transactions.warnOfClassTransaction(annotationUse, problems, fallback);
         Type failure = failureParameter(fallback);
         if (failure != null) {
             // The default of applyOn also covers the errors that a fallback takes.
-            boolean hasList = subject.annotation().isWritten("applyOn")
-                    || subject.types().isAny(failure.getInternalName(), List.of("java/lang/Exception"));
+            boolean hasList = annotationUse.annotation().isWritten("applyOn")
+                    || annotationUse.types().isAny(failure.getInternalName(), List.of("java/lang/Exception"));
             if (hasList && !failures.mayApplyTo(failure.getInternalName())) {
                 error(
                         null,
                         fallback.display() + " takes a failure for which the fallback is not used: applyOn = "
-                                + Display.value(subject.annotation().types("applyOn")) + ", skipOn = "
-                                + Display.value(subject.annotation().types("skipOn"))
+                                + Display.value(annotationUse.annotation().types("applyOn")) + ", skipOn = "
+                                + Display.value(annotationUse.annotation().types("skipOn"))
                                 + "; change these or the parameter");
             }
         }
@@ -156,11 +156,11 @@ final class FallbackMethods {
         for (MethodModel each : fallbacks) {
             taken.add(Objects.requireNonNullElse(failureParameter(each), THROWABLE));
         }
-        Namesakes.warnOfParameters(failures, subject, problems, ATTRIBUTE, taken);
+        LookalikeExceptions.warnOfParameters(failures, annotationUse, problems, ATTRIBUTE, taken);
     }
 
     private String allowedSignatures() {
-        MethodModel method = subject.guarded();
+        MethodModel method = annotationUse.guarded();
         Type[] parameters = parameters(method);
         Type[] withFailure = Arrays.copyOf(parameters, parameters.length + 1);
         withFailure[parameters.length] = THROWABLE;
@@ -175,7 +175,7 @@ final class FallbackMethods {
     /** Rejects a cycle of fallbacks, which would recurse without end if all of them failed. */
     private void checkCycle() {
         Map<String, MethodModel> path = new LinkedHashMap<>();
-        List<String> cycle = findCycle(subject.guarded(), path);
+        List<String> cycle = findCycle(annotationUse.guarded(), path);
         if (cycle != null) {
             error(null, "forms a cycle: " + String.join(" > ", cycle) + "; remove @Fallback from one of them");
         }
@@ -185,7 +185,7 @@ final class FallbackMethods {
     private @Nullable List<String> findCycle(MethodModel from, Map<String, MethodModel> path) {
         path.put(key(from), from);
         for (MethodModel next : fallbacks(from)) {
-            boolean closesCycle = key(next).equals(key(subject.guarded()));
+            boolean closesCycle = key(next).equals(key(annotationUse.guarded()));
             if (closesCycle && path.size() > 1) {
                 List<String> cycle = new ArrayList<>();
                 path.values().forEach(each -> cycle.add(each.display()));
@@ -209,8 +209,8 @@ final class FallbackMethods {
     }
 
     private Optional<AnnotationModel> fallbackAnnotation(MethodModel method) {
-        return new Declarations(subject.type(), subject.index())
-                .find(method, subject.annotation().written().descriptor())
+        return new Declarations(annotationUse.type(), annotationUse.index())
+                .find(method, annotationUse.annotation().written().descriptor())
                 .map(Declarations.Found::annotation);
     }
 
@@ -219,6 +219,6 @@ final class FallbackMethods {
     }
 
     private void error(@Nullable String allowed, String message) {
-        problems.error(subject, ATTRIBUTE, name, allowed, message);
+        problems.error(annotationUse, ATTRIBUTE, name, allowed, message);
     }
 }

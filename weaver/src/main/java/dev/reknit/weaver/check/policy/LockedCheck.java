@@ -4,7 +4,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.lock.LockNumbers;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
@@ -12,14 +12,14 @@ import java.util.List;
 /** Validates uses of {@link dev.reknit.Locked}. */
 public final class LockedCheck implements Check {
     @Override
-    public void check(Subject subject, Problems problems) {
-        AnnotationValues locked = subject.annotation();
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues locked = annotationUse.annotation();
         for (Violation each :
                 new LockNumbers(locked.text("value"), locked.number("maxWait")).violations(locked.number("minHold"))) {
-            problems.error(subject.declaration(), each);
+            problems.error(annotationUse.declaration(), each);
         }
-        Scopes.checkScope(subject, problems);
-        Scopes.checkKeyType(subject, true, problems);
-        Units.check(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
+        Scopes.checkScope(annotationUse, problems);
+        Scopes.checkKeyType(annotationUse, true, problems);
+        Units.check(annotationUse.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
     }
 }

@@ -3,13 +3,13 @@ package dev.reknit.weaver.check.policy;
 import dev.reknit.runtime.config.UnreachedDurations;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** Exposes an annotation's values to {@link UnreachedDurations}. */
-public record PolicyValues(Subject at) implements UnreachedDurations.Values {
+public record PolicyValues(AnnotationUse at) implements UnreachedDurations.Values {
     @Override
     public String name() {
         return at.annotation().name();
@@ -36,13 +36,13 @@ public record PolicyValues(Subject at) implements UnreachedDurations.Values {
     }
 
     /** Warns of the other written attributes, because the value 0 of one attribute switches the policy off. */
-    static void warnOfUnused(Subject subject, Problems problems, String attribute, String meaning, String remedy) {
+    static void warnOfUnused(AnnotationUse annotationUse, Problems problems, String attribute, String meaning, String remedy) {
         Set<String> others =
-                new TreeSet<>(subject.annotation().written().values().keySet());
+                new TreeSet<>(annotationUse.annotation().written().values().keySet());
         others.remove(attribute);
         if (!others.isEmpty()) {
             String unused = ", so these have no effect: " + String.join(", ", others);
-            problems.warning(subject, attribute, 0, "means that " + meaning + unused + "; " + remedy);
+            problems.warning(annotationUse, attribute, 0, "means that " + meaning + unused + "; " + remedy);
         }
     }
 }

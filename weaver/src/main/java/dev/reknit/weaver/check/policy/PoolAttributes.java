@@ -5,7 +5,7 @@ import dev.reknit.runtime.redundancy.RedundantNumbers;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.MethodModel;
@@ -18,13 +18,13 @@ import net.bytebuddy.jar.asm.Type;
  * class, are evaluated.
  */
 final class PoolAttributes {
-    private final Subject at;
+    private final AnnotationUse at;
     private final Problems problems;
 
     /** Whether the methods that the attributes name must be static. */
     private final boolean needsStatic;
 
-    PoolAttributes(Subject at, Problems problems) {
+    PoolAttributes(AnnotationUse at, Problems problems) {
         this.at = at;
         this.problems = problems;
         this.needsStatic = at.field() == null || at.field().isStatic();

@@ -5,7 +5,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.redundancy.ProbeNumbers;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
@@ -27,7 +27,7 @@ final class ProbeMethod {
     }
 
     /** Checks the probes of a field's type, if the class file of that type can be read. */
-    static void check(Subject at, Problems problems, FieldModel field) {
+    static void check(AnnotationUse at, Problems problems, FieldModel field) {
         Type type = Type.getType(field.descriptor());
         ClassModel found = type.getSort() == Type.OBJECT
                 ? at.index().find(type.getInternalName()).orElse(null)
@@ -49,7 +49,7 @@ final class ProbeMethod {
         }
     }
 
-    private static void check(Subject at, Problems problems, MethodModel method, AnnotationValues probe, String type) {
+    private static void check(AnnotationUse at, Problems problems, MethodModel method, AnnotationValues probe, String type) {
         if (!Shape.fits(at, probe, "@Probe.", problems)) {
             return;
         }

@@ -6,7 +6,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.ratelimit.RateLimitNumbers;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.time.temporal.ChronoUnit;
@@ -18,9 +18,9 @@ import net.bytebuddy.jar.asm.Type;
 /** Validates uses of {@link RateLimit}. */
 public final class RateLimitCheck implements Check {
     @Override
-    public void check(Subject subject, Problems problems) {
-        AnnotationValues limit = subject.annotation();
-        Subject declaration = subject.declaration();
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues limit = annotationUse.annotation();
+        AnnotationUse declaration = annotationUse.declaration();
         RateLimitNumbers numbers = new RateLimitNumbers(
                 (int) limit.number("value"),
                 limit.number("window"),
@@ -34,12 +34,12 @@ public final class RateLimitCheck implements Check {
         long parameter = limit.number("permitsParameter");
         violations.addAll(numbers.violations(
                 limit.number("permits"), parameter, limit.flag("shared"), limit.flag("pauseOnRetryAfter")));
-        if (parameter >= 0 && !isWeighable(subject, parameter)) {
+        if (parameter >= 0 && !isWeighable(annotationUse, parameter)) {
             problems.error(
-                    subject, new Violation("permitsParameter", Long.toString(parameter), RateLimitNumbers.WEIGHTS));
+                    annotationUse, new Violation("permitsParameter", Long.toString(parameter), RateLimitNumbers.WEIGHTS));
         }
-        Scopes.checkNamed(subject, problems);
-        Scopes.checkKeyType(subject, limit.flag("shared"), problems);
+        Scopes.checkNamed(annotationUse, problems);
+        Scopes.checkKeyType(annotationUse, limit.flag("shared"), problems);
         for (Violation each : violations) {
             problems.error(declaration, each);
         }
@@ -49,8 +49,8 @@ public final class RateLimitCheck implements Check {
     }
 
     /** Returns whether a parameter may supply a number of permits: an int, a long, an array, a collection or a map. */
-    private static boolean isWeighable(Subject subject, long parameter) {
-        Type[] types = subject.guarded().parameters();
+    private static boolean isWeighable(AnnotationUse annotationUse, long parameter) {
+        Type[] types = annotationUse.guarded().parameters();
         if (parameter >= types.length) {
             return false;
         }
@@ -60,15 +60,15 @@ public final class RateLimitCheck implements Check {
             return true;
         }
         return type.getSort() == Type.OBJECT
-                && (subject.index()
+                && (annotationUse.index()
                                 .isSubtype(type.getInternalName(), "java/util/Collection")
                                 .orElse(true)
-                        || subject.index()
+                        || annotationUse.index()
                                 .isSubtype(type.getInternalName(), "java/util/Map")
                                 .orElse(true));
     }
 
-    private static void warnOfNoEffect(Subject declaration, RateLimitNumbers numbers, Problems problems) {
+    private static void warnOfNoEffect(AnnotationUse declaration, RateLimitNumbers numbers, Problems problems) {
         if (numbers.type() != RateLimitType.FIXED
                 && numbers.value() == 1
                 && !declaration.annotation().flag("shared")) {

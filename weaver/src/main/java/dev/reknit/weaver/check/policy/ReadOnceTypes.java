@@ -4,7 +4,7 @@ import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.weaver.check.Lambdas;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.ClassIndex;
@@ -72,7 +72,7 @@ public final class ReadOnceTypes {
      * @param rewinds whether the policy rewinds arguments, which one with concurrent attempts cannot do
      * @param consequence a clause that says how the policy reacts
      */
-    static void warn(Subject at, Problems problems, boolean rewinds, String consequence) {
+    static void warn(AnnotationUse at, Problems problems, boolean rewinds, String consequence) {
         Types types = at.types();
         List<String> found = new ArrayList<>();
         List<TypeUse> parameters = Signatures.parameters(at.guarded());

@@ -4,7 +4,7 @@ import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
@@ -44,11 +44,11 @@ final class RecoveryBlock {
             "failBack",
             "tolerance");
 
-    private final Subject at;
+    private final AnnotationUse at;
     private final Problems problems;
     private final MethodModel method;
 
-    RecoveryBlock(Subject at, Problems problems) {
+    RecoveryBlock(AnnotationUse at, Problems problems) {
         this.at = at;
         this.problems = problems;
         this.method = at.guarded();

@@ -2,7 +2,7 @@ package dev.reknit.weaver.check.policy;
 
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.replay.ReplicatedCheck;
 import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.model.AnnotationModel;
@@ -38,11 +38,11 @@ final class RedundantClass {
     /** The name suffixes of the annotations by which containers inject fields. */
     private static final List<String> INJECTED = List.of("/Inject;", "/Autowired;", "/Resource;", "/annotation/Value;");
 
-    private final Subject at;
+    private final AnnotationUse at;
     private final Problems problems;
     private final AnnotationValues redundant;
 
-    RedundantClass(Subject at, Problems problems) {
+    RedundantClass(AnnotationUse at, Problems problems) {
         this.at = at;
         this.problems = problems;
         this.redundant = at.annotation();
@@ -120,7 +120,7 @@ final class RedundantClass {
         if (field.isStatic() || (field.access() & Opcodes.ACC_SYNTHETIC) != 0) {
             return;
         }
-        Subject place = new Subject(at.type(), null, field, redundant, at.index());
+        AnnotationUse place = new AnnotationUse(at.type(), null, field, redundant, at.index());
         if ((field.access() & Opcodes.ACC_PRIVATE) == 0) {
             problems.error(place, "can be used from outside, but new returns a proxy without state; make it private");
         } else if (field.descriptor().equals(OUTBOX)) {
@@ -135,7 +135,7 @@ final class RedundantClass {
         if (method.isStatic() || method.isInitializer()) {
             return;
         }
-        Subject place = new Subject(at.type(), method, null, redundant, at.index());
+        AnnotationUse place = new AnnotationUse(at.type(), method, null, redundant, at.index());
         if (method.has(Opcodes.ACC_NATIVE) && !method.has(Opcodes.ACC_PRIVATE)) {
             problems.error(
                     place,
@@ -145,7 +145,7 @@ final class RedundantClass {
         checkInjected(place, method.annotations());
     }
 
-    private void checkInjected(Subject place, List<AnnotationModel> annotations) {
+    private void checkInjected(AnnotationUse place, List<AnnotationModel> annotations) {
         if (annotations.stream().anyMatch(each -> INJECTED.stream().anyMatch(each.descriptor()::endsWith))) {
             problems.error(place, "is injected, which would not reach each replica; let the constructor take it");
         }

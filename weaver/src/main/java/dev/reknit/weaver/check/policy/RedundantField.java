@@ -4,7 +4,7 @@ import dev.reknit.Redundant;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class RedundantField {
     private static final String SOURCES = "an Iterable, an array, a Stream (from a method), or a Supplier of these";
 
-    private final Subject at;
+    private final AnnotationUse at;
     private final Problems problems;
     private final FieldModel field;
     private final String from;
 
-    RedundantField(Subject at, Problems problems, FieldModel field) {
+    RedundantField(AnnotationUse at, Problems problems, FieldModel field) {
         this.at = at;
         this.problems = problems;
         this.field = field;

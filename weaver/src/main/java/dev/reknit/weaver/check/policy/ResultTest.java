@@ -4,7 +4,7 @@ import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks an attribute that names a predicate on the method's result. */
 final class ResultTest {
-    private final Subject at;
+    private final AnnotationUse at;
     private final Problems problems;
     private final String attribute;
     private final String name;
 
-    private ResultTest(Subject at, Problems problems, String attribute) {
+    private ResultTest(AnnotationUse at, Problems problems, String attribute) {
         this.at = at;
         this.problems = problems;
         this.attribute = attribute;
@@ -27,7 +27,7 @@ final class ResultTest {
     }
 
     /** Checks the attribute, unless it is empty. */
-    static void check(Subject at, Problems problems, String attribute) {
+    static void check(AnnotationUse at, Problems problems, String attribute) {
         ResultTest test = new ResultTest(at, problems, attribute);
         if (!test.name.isEmpty()) {
             test.check();

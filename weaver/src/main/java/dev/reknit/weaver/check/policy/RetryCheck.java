@@ -9,7 +9,7 @@ import dev.reknit.runtime.retry.RetryNumbers;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
@@ -24,58 +24,58 @@ import java.util.Set;
 /** Validates uses of {@link Retry}. */
 public final class RetryCheck implements Check {
     @Override
-    public void check(Subject subject, Problems problems) {
-        AnnotationValues retry = subject.annotation();
-        boolean ignoresDefaultLimit = RecordedMethods.isStep(subject) || retry.number("callTimeout") > 0;
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues retry = annotationUse.annotation();
+        boolean ignoresDefaultLimit = RecordedMethods.isStep(annotationUse) || retry.number("callTimeout") > 0;
         for (Violation each : numbers(retry).violations(ignoresDefaultLimit)) {
-            problems.error(subject.declaration(), each);
+            problems.error(annotationUse.declaration(), each);
         }
         for (Violation each : RetryNumbers.jitterViolations(retry.real("jitterRatio"))) {
-            problems.error(subject.declaration(), each);
+            problems.error(annotationUse.declaration(), each);
         }
         for (Violation each :
                 RetryNumbers.callTimeoutViolations(retry.number("callTimeout"), retry.flag("awaitRecovery"))) {
-            problems.error(subject.declaration(), each);
+            problems.error(annotationUse.declaration(), each);
         }
         // A retry has presets if it stands for a part of @Resilient.
         if (retry.written().presets() == null) {
-            checkReplacedPart(subject, problems);
+            checkReplacedPart(annotationUse, problems);
         }
-        FailureLists failures = new FailureLists(subject, problems, "retryOn", "abortOn");
+        FailureLists failures = new FailureLists(annotationUse, problems, "retryOn", "abortOn");
         if (retry.text("on").isEmpty()) {
             failures.checkNotEmpty();
         }
         failures.checkContradictions();
         failures.checkTimeouts();
-        failures.checkOccurrence(List.of(subject.guarded()));
-        ResultTest.check(subject, problems, "on");
+        failures.checkOccurrence(List.of(annotationUse.guarded()));
+        ResultTest.check(annotationUse, problems, "on");
         if (retry.number("maxRetries") != 0) {
-            Transactions.checkOneForAll(subject, problems);
+            Transactions.checkOneForAll(annotationUse, problems);
         }
-        Units.check(subject.declaration(), problems, "delayUnit", List.of("delay", "maxDelay"));
-        Units.check(subject.declaration(), problems, "durationUnit", List.of("maxDuration"));
-        Units.check(subject.declaration(), problems, "jitterDelayUnit", List.of("jitter"));
+        Units.check(annotationUse.declaration(), problems, "delayUnit", List.of("delay", "maxDelay"));
+        Units.check(annotationUse.declaration(), problems, "durationUnit", List.of("maxDuration"));
+        Units.check(annotationUse.declaration(), problems, "jitterDelayUnit", List.of("jitter"));
         if (problems.wantsHints()) {
-            addHints(subject, problems);
+            addHints(annotationUse, problems);
         }
     }
 
-    private static void addHints(Subject subject, Problems problems) {
-        AnnotationValues retry = subject.annotation();
+    private static void addHints(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues retry = annotationUse.annotation();
         if (retry.number("maxRetries") == 0
                 && ResilientParts.OF_WHOLE_CALL.stream().noneMatch(retry::isWritten)) {
             PolicyValues.warnOfUnused(
-                    subject.declaration(),
+                    annotationUse.declaration(),
                     problems,
                     "maxRetries",
                     "no retry is made",
                     "raise it, or remove @" + retry.writtenName());
         } else {
-            warnOfNoEffect(subject.declaration(), problems);
-            warnOfWrites(subject, problems);
-            Transactions.warnOfCallersTransaction(subject, problems);
+            warnOfNoEffect(annotationUse.declaration(), problems);
+            warnOfWrites(annotationUse, problems);
+            Transactions.warnOfCallersTransaction(annotationUse, problems);
             ReadOnceTypes.warn(
-                    subject,
+                    annotationUse,
                     problems,
                     /* rewinds= */ true,
                     "an attempt that has begun is the last, unless the argument can be rewound");
@@ -83,16 +83,16 @@ public final class RetryCheck implements Check {
     }
 
     /** Rejects a retry that replaces the one of {@code @Resilient} and would silently drop what is written there. */
-    private static void checkReplacedPart(Subject subject, Problems problems) {
-        Declarations.Found resilient = new Declarations(subject.type(), subject.index())
-                .find(subject.guarded(), Marks.RESILIENT)
+    private static void checkReplacedPart(AnnotationUse annotationUse, Problems problems) {
+        Declarations.Found resilient = new Declarations(annotationUse.type(), annotationUse.index())
+                .find(annotationUse.guarded(), Marks.RESILIENT)
                 .orElse(null);
         for (String each : ResilientParts.OF_WHOLE_CALL) {
             if (resilient != null
                     && resilient.annotation().values().containsKey(each)
-                    && !subject.annotation().isWritten(each)) {
+                    && !annotationUse.annotation().isWritten(each)) {
                 problems.error(
-                        subject,
+                        annotationUse,
                         "replaces the retry of @Resilient, whose " + each + " would have no effect; write " + each
                                 + " in @Retry");
             }
@@ -113,49 +113,49 @@ public final class RetryCheck implements Check {
                 new BudgetNumbers(retry.real("budgetRatio"), retry.real("budgetFloor")));
     }
 
-    private static void warnOfNoEffect(Subject subject, Problems problems) {
-        AnnotationValues retry = subject.annotation();
+    private static void warnOfNoEffect(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues retry = annotationUse.annotation();
         String backoff = retry.constant("backoff");
         if (retry.isWritten("factor") && !backoff.equals("EXPONENTIAL")) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     "factor",
                     retry.value("factor"),
                     "has no effect with backoff = " + backoff + "; write backoff = EXPONENTIAL, or remove it");
         }
         if (retry.isWritten("maxDelay") && backoff.equals("FIXED")) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     "maxDelay",
                     retry.value("maxDelay"),
                     "has no effect with backoff = FIXED, where the wait does not grow; remove it");
         }
         if (!backoff.equals("FIXED") && retry.number("delay") == 0) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     "backoff",
                     retry.value("backoff"),
                     "has no effect with delay = 0, from which no wait can grow; set delay");
         }
         if (retry.real("jitterRatio") > 0 && retry.isWritten("jitter")) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     "jitter",
                     retry.value("jitter"),
                     "has no effect, because jitterRatio replaces it; remove one of the two");
         }
-        BudgetNumbersCheck.warnWithoutBudget(subject, problems);
+        BudgetNumbersCheck.warnWithoutBudget(annotationUse, problems);
     }
 
-    private static void warnOfWrites(Subject subject, Problems problems) {
-        MethodModel method = subject.guarded();
-        if (subject.isCheckpointed() || "java/lang/Record".equals(subject.type().superName())) {
+    private static void warnOfWrites(AnnotationUse annotationUse, Problems problems) {
+        MethodModel method = annotationUse.guarded();
+        if (annotationUse.isCheckpointed() || "java/lang/Record".equals(annotationUse.type().superName())) {
             return;
         }
-        Set<String> written = State.written(subject.type(), method);
+        Set<String> written = State.written(annotationUse.type(), method);
         if (!written.isEmpty()) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     "writes " + String.join(", ", written)
                             + ", and a retry sees the writes of the failed attempt; "
                             + remedyForWrites(method));

@@ -2,7 +2,7 @@ package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.scope.Keys;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
@@ -14,35 +14,35 @@ final class Scopes {
     private Scopes() {}
 
     /** Checks a policy that has both attributes. */
-    static void checkNamed(Subject subject, Problems problems) {
-        String name = subject.annotation().text("name");
+    static void checkNamed(AnnotationUse annotationUse, Problems problems) {
+        String name = annotationUse.annotation().text("name");
         if (!name.equals(name.strip())) {
             problems.error(
-                    subject.declaration(),
+                    annotationUse.declaration(),
                     "name",
                     name,
                     "a name without surrounding whitespace, or empty for none",
                     "begins or ends with whitespace, so it is easily mistaken for another");
         }
-        checkScope(subject, problems);
-        if (subject.annotation().constant("scope").equals("CLASS") && !name.isEmpty()) {
+        checkScope(annotationUse, problems);
+        if (annotationUse.annotation().constant("scope").equals("CLASS") && !name.isEmpty()) {
             problems.warning(
-                    subject.declaration(),
+                    annotationUse.declaration(),
                     "scope",
-                    subject.annotation().value("scope"),
+                    annotationUse.annotation().value("scope"),
                     "has no effect with name = \"" + name
                             + "\", which is shared by all methods with that name; remove one of the two");
         }
     }
 
-    static void checkScope(Subject subject, Problems problems) {
-        AnnotationValues policy = subject.annotation();
-        MethodModel method = subject.guarded();
+    static void checkScope(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues policy = annotationUse.annotation();
+        MethodModel method = annotationUse.guarded();
         String scope = policy.constant("scope");
         int keys = method.keys().size();
         if (scope.equals("KEY") && keys != 1) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "scope",
                     policy.value("scope"),
                     null,
@@ -53,7 +53,7 @@ final class Scopes {
         }
         if (scope.equals("INSTANCE") && method.isStatic()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "scope",
                     policy.value("scope"),
                     "METHOD, CLASS, KEY",
@@ -62,19 +62,19 @@ final class Scopes {
     }
 
     /** Checks the type of a key. A key shared across processes needs a string form; any other needs {@code equals}. */
-    static void checkKeyType(Subject subject, boolean acrossProcesses, Problems problems) {
-        MethodModel method = subject.guarded();
-        if (!subject.annotation().constant("scope").equals("KEY")
+    static void checkKeyType(AnnotationUse annotationUse, boolean acrossProcesses, Problems problems) {
+        MethodModel method = annotationUse.guarded();
+        if (!annotationUse.annotation().constant("scope").equals("KEY")
                 || method.keys().size() != 1) {
             return;
         }
         Type type = method.parameters()[method.keys().get(0)];
-        Object scope = subject.annotation().value("scope");
+        Object scope = annotationUse.annotation().value("scope");
         boolean array = type.getSort() == Type.ARRAY;
         ClassModel keyClass =
                 type.getSort() != Type.OBJECT || type.getClassName().startsWith("java.")
                         ? null
-                        : subject.index()
+                        : annotationUse.index()
                                 .find(type.getInternalName())
                                 .filter(each -> !each.isInterface())
                                 .orElse(null);
@@ -84,7 +84,7 @@ final class Scopes {
                                 && !"java/lang/Record".equals(keyClass.superName())
                                 && !"java/lang/Enum".equals(keyClass.superName())))) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "scope",
                     scope,
                     Keys.ALLOWED,
@@ -96,7 +96,7 @@ final class Scopes {
                         && "java/lang/Object".equals(keyClass.superName())
                         && keyClass.method("equals", "(Ljava/lang/Object;)Z").isEmpty())) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "scope",
                     scope,
                     null,

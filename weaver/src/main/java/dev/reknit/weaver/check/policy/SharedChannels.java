@@ -1,6 +1,6 @@
 package dev.reknit.weaver.check.policy;
 
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.Optional;
 import net.bytebuddy.jar.asm.ClassReader;
@@ -23,17 +23,17 @@ final class SharedChannels {
      * Returns the name of a field that holds an interruptible channel and that the subject's method reads; empty if
      * there is none.
      */
-    static Optional<String> readBy(Subject subject) {
-        if (subject.type().fields().stream().map(FieldModel::descriptor).noneMatch(SharedChannels::isInterruptible)) {
+    static Optional<String> readBy(AnnotationUse annotationUse) {
+        if (annotationUse.type().fields().stream().map(FieldModel::descriptor).noneMatch(SharedChannels::isInterruptible)) {
             return Optional.empty();
         }
-        byte[] classFile = subject.index().read(subject.type().name());
+        byte[] classFile = annotationUse.index().read(annotationUse.type().name());
         if (classFile == null) {
             return Optional.empty();
         }
         Reader reader = new Reader(
-                subject.guarded().name() + subject.guarded().descriptor(),
-                subject.type().name());
+                annotationUse.guarded().name() + annotationUse.guarded().descriptor(),
+                annotationUse.type().name());
         OpenedClassReader.of(classFile).accept(reader, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
         return Optional.ofNullable(reader.found);
     }

@@ -3,7 +3,7 @@ package dev.reknit.weaver.check.policy;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.MethodModel;
@@ -31,7 +31,7 @@ final class StandIn {
     }
 
     /** Checks the substitute's result type and static modifier. Its parameters are checked elsewhere. */
-    static void check(Subject at, Problems problems, String attribute, MethodModel other) {
+    static void check(AnnotationUse at, Problems problems, String attribute, MethodModel other) {
         MethodModel method = at.guarded();
         if (!fits(at.types(), method, other)) {
             problems.error(

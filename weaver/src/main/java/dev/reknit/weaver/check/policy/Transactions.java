@@ -1,7 +1,7 @@
 package dev.reknit.weaver.check.policy;
 
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationModel.EnumValue;
 import dev.reknit.weaver.model.ClassIndex;
@@ -45,10 +45,10 @@ final class Transactions {
     }
 
     /** Rejects a policy that repeats a call within the transaction of the failed attempt. */
-    static void checkOneForAll(Subject subject, Problems problems) {
-        aroundAllAttempts(subject)
+    static void checkOneForAll(AnnotationUse annotationUse, Problems problems) {
+        aroundAllAttempts(annotationUse)
                 .ifPresent(transactional -> problems.error(
-                        subject,
+                        annotationUse,
                         "makes all attempts in one transaction, that of " + transactional
                                 + ", which a failure may have marked for rollback, so that no later attempt can"
                                 + " commit; give each its own: remove " + transactional
@@ -57,17 +57,17 @@ final class Transactions {
     }
 
     /** Warns of a retried method without a transaction of its own that a transactional method of its class calls. */
-    static void warnOfCallersTransaction(Subject subject, Problems problems) {
-        MethodModel retried = subject.guarded();
-        if (!subject.hasStarter() || around(subject).isPresent()) {
+    static void warnOfCallersTransaction(AnnotationUse annotationUse, Problems problems) {
+        MethodModel retried = annotationUse.guarded();
+        if (!annotationUse.hasStarter() || around(annotationUse).isPresent()) {
             return;
         }
-        CodeUses code = new CodeUses(subject.index());
-        for (MethodModel each : subject.type().methods()) {
-            if (runsInWritingTransaction(subject, each)
-                    && calls(code, subject.type(), each, retried, new HashSet<>())) {
+        CodeUses code = new CodeUses(annotationUse.index());
+        for (MethodModel each : annotationUse.type().methods()) {
+            if (runsInWritingTransaction(annotationUse, each)
+                    && calls(code, annotationUse.type(), each, retried, new HashSet<>())) {
                 problems.warning(
-                        subject,
+                        annotationUse,
                         "is retried inside the transaction of " + each.display()
                                 + ", so the rows of its failed attempts are committed; if it writes, "
                                 + (retried.isStatic() ? "make it an instance method and " : "")
@@ -77,11 +77,11 @@ final class Transactions {
         }
     }
 
-    private static boolean runsInWritingTransaction(Subject subject, MethodModel method) {
+    private static boolean runsInWritingTransaction(AnnotationUse annotationUse, MethodModel method) {
         if (method.isInitializer() || method.isStatic() || method.has(Opcodes.ACC_SYNTHETIC)) {
             return false;
         }
-        return writing(subject, method).isPresent();
+        return writing(annotationUse, method).isPresent();
     }
 
     /** Returns whether a method calls another of its class, directly or through further methods and lambdas. */
@@ -100,17 +100,17 @@ final class Transactions {
     }
 
     /** Warns of a fallback that needs the database only because its class is transactional. */
-    static void warnOfClassTransaction(Subject subject, Problems problems, MethodModel fallback) {
+    static void warnOfClassTransaction(AnnotationUse annotationUse, Problems problems, MethodModel fallback) {
         if (fallback.isStatic() || fallback.has(Opcodes.ACC_FINAL) || !problems.wantsHints()) {
             return;
         }
-        if (new Transactions(subject.index()).find(fallback.annotations()).isEmpty()
-                && declaration(subject, fallback)
+        if (new Transactions(annotationUse.index()).find(fallback.annotations()).isEmpty()
+                && declaration(annotationUse, fallback)
                         .flatMap(Transactions::nameIfTransactional)
                         .isPresent()
-                && subject.hasStarter()) {
+                && annotationUse.hasStarter()) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     FallbackMethods.ATTRIBUTE,
                     fallback.name(),
                     fallback.display() + " inherits a transaction, so it fails too while the database is down; make it"
@@ -124,37 +124,37 @@ final class Transactions {
      * Like {@link #around}, for a transaction that may write. Returns empty if the Spring Boot starter is present,
      * because the starter gives each attempt its own transaction.
      */
-    static Optional<String> aroundAllAttempts(Subject subject) {
-        return writing(subject, subject.guarded()).filter(any -> !subject.hasStarter());
+    static Optional<String> aroundAllAttempts(AnnotationUse annotationUse) {
+        return writing(annotationUse, annotationUse.guarded()).filter(any -> !annotationUse.hasStarter());
     }
 
-    private static Optional<String> writing(Subject subject, MethodModel method) {
-        return declaration(subject, method)
+    private static Optional<String> writing(AnnotationUse annotationUse, MethodModel method) {
+        return declaration(annotationUse, method)
                 .filter(found -> !Boolean.TRUE.equals(found.values().get("readOnly")))
                 .flatMap(Transactions::nameIfTransactional);
     }
 
     /** The simple name of the annotation, with its {@code @}; empty if there is no transaction around the method. */
-    private static Optional<String> around(Subject subject) {
-        return declaration(subject, subject.guarded()).flatMap(Transactions::nameIfTransactional);
+    private static Optional<String> around(AnnotationUse annotationUse) {
+        return declaration(annotationUse, annotationUse.guarded()).flatMap(Transactions::nameIfTransactional);
     }
 
     /** Returns the annotation that applies to a method of the subject's class, whatever its propagation is. */
-    private static Optional<AnnotationModel> declaration(Subject subject, MethodModel method) {
-        List<ClassModel> types = new ArrayList<>(List.of(subject.type()));
-        subject.hierarchy()
+    private static Optional<AnnotationModel> declaration(AnnotationUse annotationUse, MethodModel method) {
+        List<ClassModel> types = new ArrayList<>(List.of(annotationUse.type()));
+        annotationUse.hierarchy()
                 .names()
                 .skip(1)
-                .forEach(each -> subject.index().find(each).ifPresent(types::add));
+                .forEach(each -> annotationUse.index().find(each).ifPresent(types::add));
         for (ClassModel each : types) {
             Optional<AnnotationModel> found = each.method(method.name(), method.descriptor())
-                    .flatMap(same -> new Transactions(subject.index()).find(same.annotations()));
+                    .flatMap(same -> new Transactions(annotationUse.index()).find(same.annotations()));
             if (found.isPresent() || method.has(Opcodes.ACC_PRIVATE)) {
                 return found; // A private method inherits no annotation, not even that of its class.
             }
         }
         for (ClassModel each : types) {
-            Optional<AnnotationModel> found = new Transactions(subject.index()).find(each.annotations());
+            Optional<AnnotationModel> found = new Transactions(annotationUse.index()).find(each.annotations());
             if (found.isPresent()) {
                 return found;
             }

@@ -25,7 +25,7 @@ import dev.reknit.Workflow;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.policy.BulkheadCheck;
 import dev.reknit.weaver.check.policy.CircuitBreakerCheck;
 import dev.reknit.weaver.check.policy.ClassifyCheck;
@@ -86,14 +86,14 @@ public final class Checks {
     }
 
     /** Validates one use of an annotation. */
-    public static void check(Subject subject, Problems problems) {
-        Check check = BY_ANNOTATION.get(subject.annotation().type());
-        if (Shape.fits(subject, problems) && check != null) {
-            check.check(subject, problems);
+    public static void check(AnnotationUse annotationUse, Problems problems) {
+        Check check = BY_ANNOTATION.get(annotationUse.annotation().type());
+        if (Shape.fits(annotationUse, problems) && check != null) {
+            check.check(annotationUse, problems);
         }
-        Class<?> type = subject.annotation().type();
+        Class<?> type = annotationUse.annotation().type();
         if (type == Checkpointed.class || type == Journaled.class || type == Atomic.class) {
-            EphemeralCheck.checkAbsent(subject, problems);
+            EphemeralCheck.checkAbsent(annotationUse, problems);
         }
     }
 }

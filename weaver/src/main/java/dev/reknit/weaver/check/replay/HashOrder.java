@@ -4,8 +4,8 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
@@ -38,20 +38,20 @@ final class HashOrder {
 
     private HashOrder() {}
 
-    static void check(Subject subject, Problems problems) {
+    static void check(AnnotationUse annotationUse, Problems problems) {
         Set<String> fields = new TreeSet<>();
-        Surroundings.forEachField(subject, field -> {
-            if (hasKeysByIdentity(subject, field)) {
+        NestTraversal.forEachField(annotationUse, field -> {
+            if (hasKeysByIdentity(annotationUse, field)) {
                 fields.add(field.name());
             }
         });
         if (!fields.isEmpty()) {
-            fields.removeAll(ordered(subject));
+            fields.removeAll(ordered(annotationUse));
         }
-        if (!fields.isEmpty() && calls(subject, TYPES, ITERATIONS) && makesTable(subject)) {
+        if (!fields.isEmpty() && calls(annotationUse, TYPES, ITERATIONS) && makesTable(annotationUse)) {
             problems.warning(
                     WeaveCode.REPLAY_ORDER_UNSTABLE,
-                    subject,
+                    annotationUse,
                     "may iterate over " + String.join(", ", fields)
                             + ", whose keys do not override hashCode, so that a HashMap or HashSet has another"
                             + " order in each process: the call is saved as values, and replicas may differ; use a"
@@ -59,7 +59,7 @@ final class HashOrder {
         }
     }
 
-    private static boolean hasKeysByIdentity(Subject subject, FieldModel field) {
+    private static boolean hasKeysByIdentity(AnnotationUse annotationUse, FieldModel field) {
         if (!(Signatures.of(field) instanceof TypeUse.Named table
                 && TYPES.contains(table.name())
                 && !table.arguments().isEmpty()
@@ -68,16 +68,16 @@ final class HashOrder {
         }
         ClassModel type = key.name().startsWith("java/")
                 ? null
-                : subject.index().find(key.name()).orElse(null);
+                : annotationUse.index().find(key.name()).orElse(null);
         return type != null
                 && !type.isInterface()
-                && new Hierarchy(type, subject.index())
+                && new Hierarchy(type, annotationUse.index())
                         .methods("hashCode").stream()
                                 .allMatch(each -> each.owner().startsWith("java/lang/"));
     }
 
     /** Returns the instance fields that are only ever assigned new ordered collections. */
-    private static Set<String> ordered(Subject subject) {
+    private static Set<String> ordered(AnnotationUse annotationUse) {
         Map<String, Boolean> ordered = new HashMap<>();
         Assignments.Source source = (owner, name, descriptor) -> ORDERED.contains(owner);
         Assignments.Listener listener = (field, isStatic, isOrdered) -> {
@@ -85,16 +85,16 @@ final class HashOrder {
                 ordered.merge(field, isOrdered, Boolean::logicalAnd);
             }
         };
-        CodeUses.read(subject.index(), subject.type().name(), member -> new Assignments(source, listener));
+        CodeUses.read(annotationUse.index(), annotationUse.type().name(), member -> new Assignments(source, listener));
         ordered.values().removeIf(is -> !is);
         return ordered.keySet();
     }
 
-    private static boolean makesTable(Subject subject) {
-        for (MethodModel each : subject.type().methods()) {
+    private static boolean makesTable(AnnotationUse annotationUse) {
+        for (MethodModel each : annotationUse.type().methods()) {
             if (each.name().equals("<init>")
                     && calls(
-                            new Subject(subject.type(), each, null, subject.annotation(), subject.index()),
+                            new AnnotationUse(annotationUse.type(), each, null, annotationUse.annotation(), annotationUse.index()),
                             TABLES,
                             Set.of("<init>"))) {
                 return true;
@@ -103,9 +103,9 @@ final class HashOrder {
         return false;
     }
 
-    private static boolean calls(Subject subject, Set<String> owners, Set<String> names) {
+    private static boolean calls(AnnotationUse annotationUse, Set<String> owners, Set<String> names) {
         Set<String> called = new HashSet<>();
-        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
+        NestTraversal.forEachCallOfPlatform(annotationUse, (owner, name, descriptor) -> {
             if (owners.contains(owner)) {
                 called.add(name);
             }

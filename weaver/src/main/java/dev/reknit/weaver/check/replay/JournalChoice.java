@@ -6,7 +6,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.check.state.UncapturableFields;
 import dev.reknit.weaver.check.state.UnsupportedState;
@@ -53,7 +53,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
      *
      * @param durable the class with its {@code @Checkpointed}
      */
-    public static JournalChoice of(Subject durable, Problems problems) {
+    public static JournalChoice of(AnnotationUse durable, Problems problems) {
         JournalChoice choice = choose(durable);
         if (!durable.type().isWoven()) {
             checkFields(durable, choice, problems).forEach(each -> problems.error(durable, each));
@@ -70,7 +70,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
     }
 
     /** Describes the fields with which a call would throw, and warns of those with which it might. */
-    private static List<String> checkFields(Subject durable, JournalChoice choice, Problems problems) {
+    private static List<String> checkFields(AnnotationUse durable, JournalChoice choice, Problems problems) {
         if (choice.logsEffects()) {
             UnsupportedState unsupported = UnsupportedState.of(durable, stateClasses(durable));
             unsupported
@@ -83,7 +83,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
         return UncapturableFields.of(durable);
     }
 
-    private static JournalMode declaredMode(Subject durable) {
+    private static JournalMode declaredMode(AnnotationUse durable) {
         return JournalMode.valueOf(durable.annotation().constant("journal"));
     }
 
@@ -91,7 +91,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
      * Chooses effects, unless an annotation of the class or of a superclass selects calls. A class that is already woven
      * keeps its mode.
      */
-    private static JournalChoice choose(Subject durable) {
+    private static JournalChoice choose(AnnotationUse durable) {
         ClassModel type = durable.type();
         if (type.field(Marks.EFFECTS).isPresent()) { // The class is already woven to log effects.
             return EFFECTS;
@@ -108,7 +108,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
     }
 
     /** Returns the reason for logging calls that an annotation states, or null if none does. */
-    private static @Nullable String statedReason(Subject durable) {
+    private static @Nullable String statedReason(AnnotationUse durable) {
         if (declaredMode(durable) == JournalMode.CALLS) {
             return "journal = CALLS is set";
         }
@@ -123,7 +123,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
     }
 
     /** Returns the choice to log calls if a durable superclass logs them; otherwise effects. */
-    private static JournalChoice inheritedChoice(Subject durable) {
+    private static JournalChoice inheritedChoice(AnnotationUse durable) {
         ClassIndex index = durable.index();
         List<ClassModel> classes = index.withSuperclasses(durable.type());
         if (classes.size() == 1) {
@@ -138,7 +138,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
             return EFFECTS;
         }
         AnnotationValues values = new AnnotationValues(Checkpointed.class, annotation.annotation());
-        Subject superclass = new Subject(parent, null, null, values, index);
+        AnnotationUse superclass = new AnnotationUse(parent, null, null, values, index);
         JournalChoice choice = Shape.fits(superclass, new Problems()) ? choose(superclass) : EFFECTS;
         if (choice.logsEffects()) {
             return EFFECTS;
@@ -147,7 +147,7 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
     }
 
     /** Returns the classes whose fields are saved with the durable class, sorted by name. */
-    private static List<ClassModel> stateClasses(Subject durable) {
+    private static List<ClassModel> stateClasses(AnnotationUse durable) {
         StateTypes state = StateTypes.of(durable.type(), durable.index());
         Set<String> names = new TreeSet<>(state.exposed());
         List<ClassModel> classes = new ArrayList<>();

@@ -5,19 +5,19 @@ import dev.reknit.runtime.lock.LockNumbers;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 
 /** Validates uses of {@link dev.reknit.LeaderOnly}. */
 public final class LeaderOnlyCheck implements Check {
     @Override
-    public void check(Subject subject, Problems problems) {
-        for (Violation each : new LockNumbers(subject.annotation().text("value"), 0)
-                .violations(subject.annotation().number("minHold"))) {
-            problems.error(subject.declaration(), each);
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        for (Violation each : new LockNumbers(annotationUse.annotation().text("value"), 0)
+                .violations(annotationUse.annotation().number("minHold"))) {
+            problems.error(annotationUse.declaration(), each);
         }
-        if (!Signatures.hasNoResult(subject.guarded())) {
+        if (!Signatures.hasNoResult(annotationUse.guarded())) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "is for methods without a result, since calls are skipped unless this process is the"
                             + " leader; make it void, or use @Locked");
         }

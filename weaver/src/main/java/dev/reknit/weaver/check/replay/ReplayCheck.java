@@ -3,10 +3,10 @@ package dev.reknit.weaver.check.replay;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.WeaveCode;
-import dev.reknit.weaver.check.Outside;
+import dev.reknit.weaver.check.ExternalResources;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.state.JournaledCheck;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassModel;
@@ -25,21 +25,21 @@ public final class ReplayCheck {
     private ReplayCheck() {}
 
     /** Checks a durable class or a journaled method, and ignores other subjects. */
-    public static void check(Subject subject, Problems problems) {
-        MethodModel method = subject.method();
-        if (method == null && subject.annotation().type() == Checkpointed.class) {
-            checkPrivateMethods(subject, problems);
-        } else if (method != null && subject.annotation().type() == Journaled.class) {
-            JournaledCheck.checkArguments(subject, method, problems);
-            checkSources(subject, method, problems);
-            Surroundings.check(subject, problems);
-            StaticInputs.check(subject, problems);
-            HashOrder.check(subject, problems);
-            SaltedOrder.check(subject, problems);
-            if (subject.index()
-                    .annotation(subject.type(), ReplicatedCheck.ANNOTATION)
+    public static void check(AnnotationUse annotationUse, Problems problems) {
+        MethodModel method = annotationUse.method();
+        if (method == null && annotationUse.annotation().type() == Checkpointed.class) {
+            checkPrivateMethods(annotationUse, problems);
+        } else if (method != null && annotationUse.annotation().type() == Journaled.class) {
+            JournaledCheck.checkArguments(annotationUse, method, problems);
+            checkSources(annotationUse, method, problems);
+            NestTraversal.check(annotationUse, problems);
+            StaticInputs.check(annotationUse, problems);
+            HashOrder.check(annotationUse, problems);
+            SaltedOrder.check(annotationUse, problems);
+            if (annotationUse.index()
+                    .annotation(annotationUse.type(), ReplicatedCheck.ANNOTATION)
                     .isEmpty()) {
-                warnOfOutside(subject, problems);
+                warnOfOutside(annotationUse, problems);
             }
         }
     }
@@ -47,14 +47,14 @@ public final class ReplayCheck {
     /**
      * Checks private methods and lambdas, because they are replayed together with the journaled methods that call them.
      */
-    private static void checkPrivateMethods(Subject at, Problems problems) {
+    private static void checkPrivateMethods(AnnotationUse at, Problems problems) {
         List<MethodModel> methods = at.type().methods();
         if (methods.stream().noneMatch(ReplayCheck::isJournaled)) {
             return;
         }
         for (MethodModel each : methods) {
             if (each.has(Opcodes.ACC_PRIVATE) && !isJournaled(each)) {
-                Subject method = new Subject(at.type(), each, null, at.annotation(), at.index());
+                AnnotationUse method = new AnnotationUse(at.type(), each, null, at.annotation(), at.index());
                 each.unrecorded().forEach(source -> warnOfSource(method, source, problems));
             }
         }
@@ -68,24 +68,24 @@ public final class ReplayCheck {
      * Warns that recovery repeats a method's use of external resources, and may get different results. For replicated
      * objects, such use is an error.
      */
-    private static void warnOfOutside(Subject subject, Problems problems) {
-        for (String each : Outside.places(subject)) {
+    private static void warnOfOutside(AnnotationUse annotationUse, Problems problems) {
+        for (String each : ExternalResources.places(annotationUse)) {
             problems.warning(
                     WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
-                    subject,
+                    annotationUse,
                     "reaches " + each + ", and does so again when the call is replayed after a crash; let the caller do"
                             + " that, or use an Outbox");
         }
         Set<String> fields = new TreeSet<>();
-        Surroundings.forEachField(subject, field -> {
-            if (isUnsaved(subject, field)) {
+        NestTraversal.forEachField(annotationUse, field -> {
+            if (isUnsaved(annotationUse, field)) {
                 fields.add(field.name());
             }
         });
         if (!fields.isEmpty()) {
             problems.warning(
                     WeaveCode.REPLAY_USES_UNSAVED_FIELD,
-                    subject,
+                    annotationUse,
                     "uses fields that are not saved (" + String.join(", ", fields)
                             + "), and does so again when the call is replayed after a crash, before the object's"
                             + " @AfterRecovery; let the caller do that, or use @Atomic in place of @Journaled,"
@@ -93,21 +93,21 @@ public final class ReplayCheck {
         }
     }
 
-    private static boolean isUnsaved(Subject subject, FieldModel field) {
+    private static boolean isUnsaved(AnnotationUse annotationUse, FieldModel field) {
         return !field.isStatic()
                 && (field.access() & Opcodes.ACC_SYNTHETIC) == 0
                 && !State.has(field)
                 && !isHarmless(field)
-                && !isDurable(subject, field);
+                && !isDurable(annotationUse, field);
     }
 
-    /** Returns whether a field refers to another durable object, which {@link Surroundings} reports. */
-    private static boolean isDurable(Subject subject, FieldModel field) {
+    /** Returns whether a field refers to another durable object, which {@link NestTraversal} reports. */
+    private static boolean isDurable(AnnotationUse annotationUse, FieldModel field) {
         Type type = Type.getType(field.descriptor());
         ClassModel found = type.getSort() == Type.OBJECT
-                ? subject.index().find(type.getInternalName()).orElse(null)
+                ? annotationUse.index().find(type.getInternalName()).orElse(null)
                 : null;
-        return found != null && subject.index().annotation(found, CHECKPOINTED).isPresent();
+        return found != null && annotationUse.index().annotation(found, CHECKPOINTED).isPresent();
     }
 
     /**
@@ -126,23 +126,23 @@ public final class ReplayCheck {
     }
 
     /** Reports unrecorded inputs: as an error if an equivalent recorded source exists, otherwise as a warning. */
-    private static void checkSources(Subject subject, MethodModel method, Problems problems) {
+    private static void checkSources(AnnotationUse annotationUse, MethodModel method, Problems problems) {
         for (String each : method.unrecorded()) {
             if (each.startsWith("ThreadLocalRandom")) {
                 problems.error(
-                        subject,
+                        annotationUse,
                         "uses " + each + ", which returns other numbers when the call is replayed; use new Random(),"
                                 + " which is recorded");
             } else {
-                warnOfSource(subject, each, problems);
+                warnOfSource(annotationUse, each, problems);
             }
         }
     }
 
-    static void warnOfSource(Subject subject, String source, Problems problems) {
+    static void warnOfSource(AnnotationUse annotationUse, String source, Problems problems) {
         problems.warning(
                 WeaveCode.REPLAY_INPUT_UNRECORDED,
-                subject,
+                annotationUse,
                 "uses " + source + ", which returns a different value when the call is replayed; read the value in the"
                         + " caller, and pass it as an argument");
     }

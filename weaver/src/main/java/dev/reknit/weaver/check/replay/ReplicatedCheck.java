@@ -1,10 +1,10 @@
 package dev.reknit.weaver.check.replay;
 
 import dev.reknit.weaver.check.Check;
-import dev.reknit.weaver.check.Outside;
+import dev.reknit.weaver.check.ExternalResources;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.check.state.JournaledCheck;
 import dev.reknit.weaver.check.state.State;
@@ -32,14 +32,14 @@ public final class ReplicatedCheck implements Check {
             List.of("Lorg/slf4j/Logger;", "Ljava/util/logging/Logger;", "Ljava/lang/System$Logger;");
 
     @Override
-    public void check(Subject subject, Problems problems) {
-        ClassModel type = subject.type();
-        if (subject.method() != null) {
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        ClassModel type = annotationUse.type();
+        if (annotationUse.method() != null) {
             return; // The check of the class covers all its methods.
         }
-        if (!DurableCheck.isDurable(subject)) {
+        if (!DurableCheck.isDurable(annotationUse)) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "is on a class that is not @Checkpointed at class level, so its objects are in no"
                             + " store; annotate it with that, too");
             return;
@@ -47,7 +47,7 @@ public final class ReplicatedCheck implements Check {
         for (FieldModel each : type.fields()) {
             if (each.descriptor().equals(OUTBOX)) {
                 problems.warning(
-                        subject,
+                        annotationUse,
                         "has the Outbox " + each.name()
                                 + ", so its objects are rejected on more than one machine; let the caller send the"
                                 + " messages");
@@ -57,7 +57,7 @@ public final class ReplicatedCheck implements Check {
             if (each.has(Opcodes.ACC_SYNTHETIC) || each.isInitializer() || each.isStatic()) {
                 continue;
             }
-            Subject method = new Subject(type, each, null, subject.annotation(), subject.index());
+            AnnotationUse method = new AnnotationUse(type, each, null, annotationUse.annotation(), annotationUse.index());
             if (isJournaled(each)) {
                 checkJournaled(method, each, problems);
             } else if (!each.has(Opcodes.ACC_PRIVATE)) {
@@ -70,23 +70,23 @@ public final class ReplicatedCheck implements Check {
         return method.annotation(JournaledCheck.ANNOTATION).isPresent();
     }
 
-    private static void checkJournaled(Subject subject, MethodModel method, Problems problems) {
+    private static void checkJournaled(AnnotationUse annotationUse, MethodModel method, Problems problems) {
         if (method.has(Opcodes.ACC_SYNCHRONIZED)) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "is synchronized, and would wait for other machines with the monitor that the call"
                             + " needs here; remove synchronized, since journaled calls exclude each other anyway");
         }
-        Outside.places(subject)
+        ExternalResources.places(annotationUse)
                 .forEach(each -> problems.error(
-                        subject,
+                        annotationUse,
                         "reaches " + each
                                 + " when it runs, which it does on every machine, and again after a crash; let the"
                                 + " caller do that, and pass the result"));
-        Surroundings.forEachField(subject, field -> {
+        NestTraversal.forEachField(annotationUse, field -> {
             if (isService(field)) {
                 problems.error(
-                        subject,
+                        annotationUse,
                         "uses " + field.name()
                                 + ", which is not part of the state, so that every machine would use its own; let"
                                 + " the caller use it, before or after the call");
@@ -102,11 +102,11 @@ public final class ReplicatedCheck implements Check {
                 && !(field.isFinal() && InjectedFields.isValue(field));
     }
 
-    private static void checkUnjournaled(Subject subject, MethodModel method, Problems problems) {
-        Set<String> written = State.written(subject.type(), method);
+    private static void checkUnjournaled(AnnotationUse annotationUse, MethodModel method, Problems problems) {
+        Set<String> written = State.written(annotationUse.type(), method);
         if (!written.isEmpty()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "writes " + String.join(", ", written)
                             + ", and is not @Journaled, so that the change cannot be replicated and each call is"
                             + " rolled back; annotate it with that");
@@ -115,12 +115,12 @@ public final class ReplicatedCheck implements Check {
         for (Effect each : method.effects()) {
             MethodModel called = each.own() == null
                     ? null
-                    : subject.type()
+                    : annotationUse.type()
                             .method(each.own().name(), each.own().descriptor())
                             .orElse(null);
             if (called != null && isJournaled(called) && !OBJECT_METHODS.contains(method.name())) {
                 problems.error(
-                        subject,
+                        annotationUse,
                         "calls " + called.display()
                                 + ", which is @Journaled, while it holds the object's lock; annotate it with that,"
                                 + " too, so that both are one call");

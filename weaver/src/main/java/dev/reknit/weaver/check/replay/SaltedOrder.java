@@ -2,8 +2,8 @@ package dev.reknit.weaver.check.replay;
 
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.Marks;
 import java.util.HashMap;
@@ -27,23 +27,23 @@ final class SaltedOrder {
     private static final Set<String> VIEWS = Set.of("keySet", "values", "entrySet");
     private static final Set<String> ITERATIONS = Set.of("iterator", "stream", "forEach", "toArray");
 
-    private final Subject subject;
+    private final AnnotationUse annotationUse;
     private final Map<String, Set<String>> saltedFields = new HashMap<>();
     private final Set<String> found = new TreeSet<>();
 
-    private SaltedOrder(Subject subject) {
-        this.subject = subject;
+    private SaltedOrder(AnnotationUse annotationUse) {
+        this.annotationUse = annotationUse;
     }
 
-    static void check(Subject subject, Problems problems) {
-        SaltedOrder order = new SaltedOrder(subject);
-        Surroundings.methods(subject)
+    static void check(AnnotationUse annotationUse, Problems problems) {
+        SaltedOrder order = new SaltedOrder(annotationUse);
+        NestTraversal.methods(annotationUse)
                 .forEach((type, members) -> CodeUses.read(
-                        subject.index(), type, member -> members.contains(member) ? order.new Iterations() : null));
+                        annotationUse.index(), type, member -> members.contains(member) ? order.new Iterations() : null));
         if (!order.found.isEmpty()) {
             problems.warning(
                     WeaveCode.REPLAY_ORDER_UNSTABLE,
-                    subject,
+                    annotationUse,
                     "iterates over " + String.join(", ", order.found)
                             + ": a Set.of or Map.of has another order in each process, so the call is saved as"
                             + " values, and replicas may differ; use a List.of, LinkedHashSet or TreeMap");
@@ -71,7 +71,7 @@ final class SaltedOrder {
                     fields.add(field);
                 }
             };
-            CodeUses.read(subject.index(), type, member -> new Assignments(SaltedOrder::isSalted, listener));
+            CodeUses.read(annotationUse.index(), type, member -> new Assignments(SaltedOrder::isSalted, listener));
             return fields;
         });
     }

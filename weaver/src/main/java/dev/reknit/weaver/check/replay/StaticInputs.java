@@ -3,8 +3,8 @@ package dev.reknit.weaver.check.replay;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.OtherThreads;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -41,7 +41,7 @@ final class StaticInputs {
     private static final Pattern PER_THREAD_HELPERS =
             Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
 
-    private final Subject at;
+    private final AnnotationUse at;
     private final Problems problems;
     private final CodeUses code;
     private final Predicate<String> isLibrary;
@@ -52,7 +52,7 @@ final class StaticInputs {
 
     private final boolean isReplicated;
 
-    private StaticInputs(Subject at, Problems problems) {
+    private StaticInputs(AnnotationUse at, Problems problems) {
         this.at = at;
         this.problems = problems;
         this.code = new CodeUses(at.index());
@@ -67,7 +67,7 @@ final class StaticInputs {
                 && at.index().annotation(at.type(), ReplicatedCheck.ANNOTATION).isPresent();
     }
 
-    static void check(Subject at, Problems problems) {
+    static void check(AnnotationUse at, Problems problems) {
         new StaticInputs(at, problems).checkReachableMethods();
     }
 
@@ -95,7 +95,7 @@ final class StaticInputs {
             LibraryInputs.of(at.index(), code, use).ifPresent(input -> warnOfLibrary(use, input));
         } else if (!use.isField() && !method.owner().equals(at.type().name())) {
             Unrecorded.source(use.owner(), use.name(), use.descriptor())
-                    .map(source -> source + " in " + Surroundings.simpleName(method.owner()))
+                    .map(source -> source + " in " + NestTraversal.simpleName(method.owner()))
                     .ifPresent(source -> ReplayCheck.warnOfSource(at, source, problems));
         }
     }
@@ -108,7 +108,7 @@ final class StaticInputs {
                     .orElse(null);
         }
         return GENERATORS.contains(use.descriptor()) && isChangingStatic(use)
-                ? "the static field " + Surroundings.simpleName(use.owner()) + "." + use.name()
+                ? "the static field " + NestTraversal.simpleName(use.owner()) + "." + use.name()
                 : null;
     }
 
@@ -145,7 +145,7 @@ final class StaticInputs {
         problems.warning(
                 WeaveCode.REPLAY_INPUT_UNRECORDED,
                 at,
-                "uses the static field " + Surroundings.simpleName(field.owner()) + "." + field.name()
+                "uses the static field " + NestTraversal.simpleName(field.owner()) + "." + field.name()
                         + ", which is not part of the object and may hold something else when the call"
                         + " is replayed; make it a field of the object, or pass the value as an"
                         + " argument");
@@ -155,7 +155,7 @@ final class StaticInputs {
         problems.warning(
                 WeaveCode.REPLAY_INPUT_UNRECORDED,
                 at,
-                "reads a system property in " + Surroundings.simpleName(reader)
+                "reads a system property in " + NestTraversal.simpleName(reader)
                         + ", which may differ when the call is replayed; let the caller read it, and pass the"
                         + " result");
     }
@@ -170,7 +170,7 @@ final class StaticInputs {
     }
 
     private void warnOfLibrary(Use use, String input) {
-        String type = Surroundings.simpleName(use.owner());
+        String type = NestTraversal.simpleName(use.owner());
         String used = use.name().equals("<init>") ? "new " + type : type + "." + use.name();
         problems.warning(
                 WeaveCode.REPLAY_INPUT_UNRECORDED,

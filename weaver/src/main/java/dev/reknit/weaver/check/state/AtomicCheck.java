@@ -5,8 +5,8 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.OtherThreads;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
@@ -22,55 +22,55 @@ public final class AtomicCheck implements Check {
     private static final String ATOMIC_DATA_SOURCE = "dev/reknit/jdbc/AtomicDataSource";
 
     @Override
-    public void check(Subject subject, Problems problems) {
-        MethodModel method = subject.guarded();
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        MethodModel method = annotationUse.guarded();
         if (method.isAsynchronous()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "returns a stage: other calls could use the objects before it completes, and see"
                             + " changes that are later rolled back; annotate a method that returns when the change"
                             + " is done");
         }
-        if (subject.annotation().number("lockTimeout") < 1) {
+        if (annotationUse.annotation().number("lockTimeout") < 1) {
             problems.error(
-                    subject, "lockTimeout", subject.annotation().number("lockTimeout"), "1 or more", "is out of range");
+                    annotationUse, "lockTimeout", annotationUse.annotation().number("lockTimeout"), "1 or more", "is out of range");
         }
-        Units.check(subject, problems, "lockTimeoutUnit", List.of("lockTimeout"));
-        checkNoOtherStatePolicy(subject, method, problems);
-        StateWalk walk = StateWalk.captured(subject.types());
-        if (subject.annotation().flag("arguments")) {
+        Units.check(annotationUse, problems, "lockTimeoutUnit", List.of("lockTimeout"));
+        checkNoOtherStatePolicy(annotationUse, method, problems);
+        StateWalk walk = StateWalk.captured(annotationUse.types());
+        if (annotationUse.annotation().flag("arguments")) {
             walk.arguments(method, ", or leave arguments = false");
         }
-        if (!method.isStatic() && !DurableCheck.isDurable(subject)) {
-            walk.object(subject.type());
+        if (!method.isStatic() && !DurableCheck.isDurable(annotationUse)) {
+            walk.object(annotationUse.type());
         }
         for (StateWalk.Obstacle each : walk.obstacles()) {
-            each.report(subject, problems);
+            each.report(annotationUse, problems);
         }
-        FileChanges.check(subject, problems);
-        checkOutside(subject, problems);
+        FileChanges.check(annotationUse, problems);
+        checkOutside(annotationUse, problems);
     }
 
-    private static void checkNoOtherStatePolicy(Subject subject, MethodModel method, Problems problems) {
+    private static void checkNoOtherStatePolicy(AnnotationUse annotationUse, MethodModel method, Problems problems) {
         if (method.annotation(JournaledCheck.ANNOTATION).isPresent()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "cannot be combined with @Journaled: an atomic call is durable when it returns;"
                             + " remove @Journaled");
         }
         if (method.annotation(CHECKPOINTED).isPresent()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "cannot be combined with @Checkpointed on the method: a call that throws is rolled"
                             + " back, whatever it threw; remove @Checkpointed from the method");
         }
     }
 
     /** Reports work outside the transaction: other threads, and databases that are not enlisted. */
-    private static void checkOutside(Subject subject, Problems problems) {
+    private static void checkOutside(AnnotationUse annotationUse, Problems problems) {
         Set<String> databases = new TreeSet<>();
-        Set<String> threads = OtherThreads.calls(subject);
-        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
+        Set<String> threads = OtherThreads.calls(annotationUse);
+        NestTraversal.forEachCallOfPlatform(annotationUse, (owner, name, descriptor) -> {
             String shown = owner.substring(owner.lastIndexOf('/') + 1);
             if (owner.startsWith("java/sql/") && name.startsWith("execute")) {
                 databases.add(shown + "." + name + "(…)");
@@ -79,22 +79,22 @@ public final class AtomicCheck implements Check {
         if (!threads.isEmpty()) {
             problems.warning(
                     WeaveCode.ATOMIC_THREADS_EXCLUDED,
-                    subject,
+                    annotationUse,
                     "hands work to other threads by " + String.join(", ", threads)
                             + ", which are outside the transaction: their changes are not rolled back, and they"
                             + " block on the objects that it holds; do that work in this thread, or when the call"
                             + " has returned");
         }
         if (!databases.isEmpty()
-                && subject.types().index().find(ATOMIC_DATA_SOURCE).isEmpty()) {
+                && annotationUse.types().index().find(ATOMIC_DATA_SOURCE).isEmpty()) {
             String outside = " a database by " + String.join(", ", databases)
                     + ", which commits separately; enlist it with an AtomicDataSource of reknit-jdbc, or"
                     + " change it when the call has returned";
             // JDBC defines executeUpdate, executeBatch and their large forms as writes. The others may be queries.
             if (databases.stream().anyMatch(each -> each.endsWith("Update(…)") || each.endsWith("Batch(…)"))) {
-                problems.error(subject, "changes" + outside);
+                problems.error(annotationUse, "changes" + outside);
             } else {
-                problems.warning(WeaveCode.ATOMIC_DATABASE_EXCLUDED, subject, "may change" + outside);
+                problems.warning(WeaveCode.ATOMIC_DATABASE_EXCLUDED, annotationUse, "may change" + outside);
             }
         }
     }

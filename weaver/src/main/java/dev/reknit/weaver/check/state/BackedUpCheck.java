@@ -6,7 +6,7 @@ import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.ArrayList;
@@ -15,8 +15,8 @@ import java.util.List;
 /** Validates uses of {@link dev.reknit.BackedUp}. */
 public final class BackedUpCheck implements Check {
     @Override
-    public void check(Subject subject, Problems problems) {
-        AnnotationValues backedUp = subject.annotation();
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        AnnotationValues backedUp = annotationUse.annotation();
         List<Violation> violations =
                 new ArrayList<>(BackedUpFactory.violations(backedUp.texts("value"), backedUp.number("maxWait")));
         if (violations.isEmpty()) {
@@ -26,12 +26,12 @@ public final class BackedUpCheck implements Check {
             checkPath("to", backedUp.text("to"), violations);
         }
         for (Violation each : violations) {
-            problems.error(subject.declaration(), each);
+            problems.error(annotationUse.declaration(), each);
         }
-        Units.check(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
-        if (subject.hasPolicy("Ldev/reknit/Hedge;")) {
+        Units.check(annotationUse.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
+        if (annotationUse.hasPolicy("Ldev/reknit/Hedge;")) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "cannot be combined with @Hedge: two attempts would write the same files; remove one"
                             + " of the two");
         }

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class BoundFields extends MethodVisitor {
 
     private static final Value OTHER = new Value("", false);
 
-    private final Subject at;
+    private final AnnotationUse at;
     /** The names of the fields whose initial values a constructor retains. */
     private final Set<String> bound;
 
@@ -53,13 +53,13 @@ final class BoundFields extends MethodVisitor {
         }
     }
 
-    private BoundFields(Subject at, Set<String> bound) {
+    private BoundFields(AnnotationUse at, Set<String> bound) {
         super(OpenedClassReader.ASM_API);
         this.at = at;
         this.bound = bound;
     }
 
-    static void check(Subject at, Problems problems) {
+    static void check(AnnotationUse at, Problems problems) {
         Set<String> bound = new LinkedHashSet<>();
         CodeUses.read(
                 at.index(),
@@ -101,7 +101,7 @@ final class BoundFields extends MethodVisitor {
         return type.getSort() == Type.ARRAY
                 || (type.getSort() == Type.OBJECT
                         && (CONTAINERS.matcher(type.getInternalName()).matches()
-                                || GivenObjects.mayChange(at, type, true)));
+                                || RetainedArguments.mayChange(at, type, true)));
     }
 
     @Override

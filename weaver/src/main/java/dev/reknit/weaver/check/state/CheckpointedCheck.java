@@ -6,7 +6,7 @@ import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.FieldModel;
@@ -37,33 +37,33 @@ public final class CheckpointedCheck implements Check {
             "onDivergence");
 
     @Override
-    public void check(Subject subject, Problems problems) {
-        if (subject.method() == null) {
-            new DurableCheck(subject, problems).check();
-            StateWalk walk = StateWalk.saved(subject.types());
-            walk.object(subject.type());
-            checkState(subject, problems, walk);
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        if (annotationUse.method() == null) {
+            new DurableCheck(annotationUse, problems).check();
+            StateWalk walk = StateWalk.saved(annotationUse.types());
+            walk.object(annotationUse.type());
+            checkState(annotationUse, problems, walk);
         } else {
-            checkMethod(subject, subject.method(), problems);
+            checkMethod(annotationUse, annotationUse.method(), problems);
         }
     }
 
-    private static void checkMethod(Subject subject, MethodModel method, Problems problems) {
-        FailureLists failures = new FailureLists(subject, problems, "restoreOn", "skipOn");
+    private static void checkMethod(AnnotationUse annotationUse, MethodModel method, Problems problems) {
+        FailureLists failures = new FailureLists(annotationUse, problems, "restoreOn", "skipOn");
         failures.checkNotEmpty();
         failures.checkContradictions();
         failures.checkOccurrence(List.of(method));
         // Whether the annotation is not declared on the method itself; usually, it is on the class.
-        boolean ofClass = subject.declaration() != subject;
+        boolean ofClass = annotationUse.declaration() != annotationUse;
         if (method.isStatic()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "is static, so there is no object whose state could be restored; make it an instance"
                             + " method, or remove the annotation");
         }
         if (method.isAsynchronous()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "returns a stage: others could change the state before it completes, and"
                             + " restoring would undo their changes; "
                             + (ofClass
@@ -71,44 +71,44 @@ public final class CheckpointedCheck implements Check {
                                     : "annotate a method that returns when the change is done"));
         }
         if (ofClass) {
-            subject.index()
-                    .annotation(subject.type(), subject.annotation().written().descriptor())
+            annotationUse.index()
+                    .annotation(annotationUse.type(), annotationUse.annotation().written().descriptor())
                     .ifPresent(each ->
-                            rejectObjectAttributes(subject, each.annotation().values(), problems));
-            checkJournal(subject, method, problems);
+                            rejectObjectAttributes(annotationUse, each.annotation().values(), problems));
+            checkJournal(annotationUse, method, problems);
         } else {
-            checkMethodAnnotation(subject, method, problems);
+            checkMethodAnnotation(annotationUse, method, problems);
         }
     }
 
-    private static void checkMethodAnnotation(Subject subject, MethodModel method, Problems problems) {
-        boolean arguments = subject.annotation().flag("arguments");
+    private static void checkMethodAnnotation(AnnotationUse annotationUse, MethodModel method, Problems problems) {
+        boolean arguments = annotationUse.annotation().flag("arguments");
         if (arguments && method.parameters().length == 0) {
             problems.warning(
-                    subject,
+                    annotationUse,
                     "arguments",
                     true,
                     "has no effect, since " + method.display() + " has no parameters; remove it");
         }
-        rejectObjectAttributes(subject, Map.of(), problems);
-        if (subject.annotation().flag("readOnly")) {
-            checkReadOnly(subject, problems);
+        rejectObjectAttributes(annotationUse, Map.of(), problems);
+        if (annotationUse.annotation().flag("readOnly")) {
+            checkReadOnly(annotationUse, problems);
         }
-        StateWalk walk = StateWalk.captured(subject.types());
+        StateWalk walk = StateWalk.captured(annotationUse.types());
         if (arguments) {
             walk.arguments(method, ", or leave arguments = false");
         }
         if (!method.isStatic()) {
-            walk.object(subject.type());
+            walk.object(annotationUse.type());
         }
-        checkState(subject, problems, walk);
+        checkState(annotationUse, problems, walk);
     }
 
-    private static void checkReadOnly(Subject subject, Problems problems) {
-        String descriptor = subject.annotation().written().descriptor();
-        if (subject.index().annotation(subject.type(), descriptor).isEmpty()) {
+    private static void checkReadOnly(AnnotationUse annotationUse, Problems problems) {
+        String descriptor = annotationUse.annotation().written().descriptor();
+        if (annotationUse.index().annotation(annotationUse.type(), descriptor).isEmpty()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "readOnly",
                     true,
                     "false",
@@ -120,14 +120,14 @@ public final class CheckpointedCheck implements Check {
      * Rejects an attribute that configures durable objects if a method's annotation or a rule sets it to a value other
      * than the class's value.
      */
-    private static void rejectObjectAttributes(Subject subject, Map<String, Object> ofClass, Problems problems) {
+    private static void rejectObjectAttributes(AnnotationUse annotationUse, Map<String, Object> ofClass, Problems problems) {
         for (String each : OBJECT_ATTRIBUTES) {
-            if (subject.annotation().isWritten(each)
-                    && !subject.annotation().value(each).equals(ofClass.get(each))) {
+            if (annotationUse.annotation().isWritten(each)
+                    && !annotationUse.annotation().value(each).equals(ofClass.get(each))) {
                 problems.error(
-                        subject,
+                        annotationUse,
                         each,
-                        subject.annotation().value(each),
+                        annotationUse.annotation().value(each),
                         "restoreOn, skipOn, arguments",
                         "applies to objects, not to calls; move it to the annotation of the class, or remove it");
             }
@@ -138,43 +138,43 @@ public final class CheckpointedCheck implements Check {
      * Warns if a class has journaled methods and an unjournaled method writes its state, because those changes get no
      * journal record of their own.
      */
-    private static void checkJournal(Subject subject, MethodModel method, Problems problems) {
+    private static void checkJournal(AnnotationUse annotationUse, MethodModel method, Problems problems) {
         boolean isJournaledOrAtomic =
                 method.annotation(JournaledCheck.ANNOTATION).isPresent()
                         || method.annotation(AtomicCheck.ANNOTATION).isPresent();
-        if (isJournaledOrAtomic || !hasJournaledMethods(subject)) {
+        if (isJournaledOrAtomic || !hasJournaledMethods(annotationUse)) {
             return;
         }
-        Set<String> written = State.written(subject.type(), method);
+        Set<String> written = State.written(annotationUse.type(), method);
         if (!written.isEmpty()) {
             problems.warning(
                     WeaveCode.WRITE_NOT_JOURNALED,
-                    subject,
+                    annotationUse,
                     "writes " + String.join(", ", written)
                             + ", and is not @Journaled as others are: its changes become durable only with the"
                             + " next journaled call or checkpoint; annotate it, too");
         }
     }
 
-    private static boolean hasJournaledMethods(Subject subject) {
-        return subject.hierarchy().classes().stream()
+    private static boolean hasJournaledMethods(AnnotationUse annotationUse) {
+        return annotationUse.hierarchy().classes().stream()
                 .flatMap(each -> each.methods().stream())
                 .anyMatch(each -> each.annotation(JournaledCheck.ANNOTATION).isPresent());
     }
 
-    private static void checkState(Subject subject, Problems problems, StateWalk walk) {
+    private static void checkState(AnnotationUse annotationUse, Problems problems, StateWalk walk) {
         for (StateWalk.Obstacle each : walk.obstacles()) {
-            each.report(subject, problems);
+            each.report(annotationUse, problems);
         }
-        checkEphemeralFields(subject, problems);
+        checkEphemeralFields(annotationUse, problems);
     }
 
-    private static void checkEphemeralFields(Subject subject, Problems problems) {
-        for (FieldModel field : subject.type().fields()) {
+    private static void checkEphemeralFields(AnnotationUse annotationUse, Problems problems) {
+        for (FieldModel field : annotationUse.type().fields()) {
             Optional<AnnotationModel> mark = field.annotation(Type.getDescriptor(Ephemeral.class));
             if (mark.isPresent()) {
                 AnnotationValues ephemeral = new AnnotationValues(Ephemeral.class, mark.get());
-                Subject marked = new Subject(subject.type(), null, field, ephemeral, subject.index());
+                AnnotationUse marked = new AnnotationUse(annotationUse.type(), null, field, ephemeral, annotationUse.index());
                 if (Shape.fits(marked, problems)) {
                     new EphemeralCheck().check(marked, problems);
                 }

@@ -4,7 +4,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassModel;
@@ -36,16 +36,16 @@ final class Constants {
     private static final Pattern MUTABLE_TYPES = Pattern.compile(
             "java/util/(concurrent/)?\\w*(List|Map|Set|Queue|Deque)|java/util/concurrent/atomic/.*|java/lang/StringBu.*");
 
-    private final Subject durable;
+    private final AnnotationUse durable;
     private final ClassModel type;
     private final Set<String> mutableFields = new TreeSet<>();
 
-    private Constants(Subject durable, ClassModel type) {
+    private Constants(AnnotationUse durable, ClassModel type) {
         this.durable = durable;
         this.type = type;
     }
 
-    static void check(Subject durable, StateTypes types, Problems problems) {
+    static void check(AnnotationUse durable, StateTypes types, Problems problems) {
         Map<String, ClassModel> models = byDescriptor(durable, types);
         for (ClassModel each : models.values()) {
             Constants constants = new Constants(durable, each);
@@ -59,7 +59,7 @@ final class Constants {
      * abstract types, and the declared ones.
      */
     static void checkModule(
-            Subject durable, StateTypes types, Function<String, Set<String>> subtypes, Problems problems) {
+            AnnotationUse durable, StateTypes types, Function<String, Set<String>> subtypes, Problems problems) {
         Map<String, ClassModel> models = byDescriptor(durable, types);
         Set<String> owners = new TreeSet<>(subtypes.apply(DurableCheck.ANY_TYPE));
         models.values().forEach(each -> owners.add(each.name()));
@@ -97,7 +97,7 @@ final class Constants {
         }
     }
 
-    private static Map<String, ClassModel> byDescriptor(Subject durable, StateTypes types) {
+    private static Map<String, ClassModel> byDescriptor(AnnotationUse durable, StateTypes types) {
         Set<String> names = new TreeSet<>(types.declared());
         names.addAll(types.enums());
         names.removeIf(CallGraph.ofLibraries(durable.index(), durable.type()));
@@ -199,7 +199,7 @@ final class Constants {
     }
 
     private boolean isDurable(ClassModel value) {
-        return DurableCheck.isDurable(new Subject(value, null, null, durable.annotation(), durable.index()));
+        return DurableCheck.isDurable(new AnnotationUse(value, null, null, durable.annotation(), durable.index()));
     }
 
     private void check(Problems problems) {

@@ -5,7 +5,7 @@ import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
@@ -26,11 +26,11 @@ public final class DurableCheck {
 
     private static final String ANNOTATION = "Ldev/reknit/Checkpointed;";
 
-    private final Subject at;
+    private final AnnotationUse at;
     private final AnnotationValues checkpointed;
     private final Problems problems;
 
-    DurableCheck(Subject at, Problems problems) {
+    DurableCheck(AnnotationUse at, Problems problems) {
         this.at = at;
         this.checkpointed = at.annotation();
         this.problems = problems;
@@ -59,7 +59,7 @@ public final class DurableCheck {
         StateTypes state = StateTypes.of(at.type(), at.index());
         checkFormerNames(state);
         checkConstructors();
-        new GivenObjects(at, problems).check();
+        new RetainedArguments(at, problems).check();
         BoundFields.check(at, problems);
         Constants.check(at, state, problems);
         TransientFields.check(at, state, state, problems);
@@ -73,7 +73,7 @@ public final class DurableCheck {
      * @return the types of the state, including those subtypes
      */
     public static StateTypes checkImplementations(
-            Subject at, Function<String, Set<String>> subtypes, List<Problem> reported, Problems problems) {
+            AnnotationUse at, Function<String, Set<String>> subtypes, List<Problem> reported, Problems problems) {
         StateTypes declared = StateTypes.of(at.type(), at.index());
         StateTypes all = StateTypes.of(at.type(), at.index());
         List<String> pending = new ArrayList<>(declared.declared());
@@ -168,7 +168,7 @@ public final class DurableCheck {
     }
 
     /** Whether a class is durable, by its own annotation or that of a superclass. */
-    public static boolean isDurable(Subject subject) {
-        return subject.index().annotation(subject.type(), ANNOTATION).isPresent();
+    public static boolean isDurable(AnnotationUse annotationUse) {
+        return annotationUse.index().annotation(annotationUse.type(), ANNOTATION).isPresent();
     }
 }

@@ -2,8 +2,8 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.NestTraversal;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,10 +30,10 @@ final class FileChanges {
 
     private FileChanges() {}
 
-    static void check(Subject subject, Problems problems) {
+    static void check(AnnotationUse annotationUse, Problems problems) {
         Set<String> changes = new TreeSet<>();
         Set<String> possible = new TreeSet<>();
-        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
+        NestTraversal.forEachCallOfPlatform(annotationUse, (owner, name, descriptor) -> {
             String type = owner.substring(owner.lastIndexOf('/') + 1);
             String shown = (name.equals("<init>") ? "new " + type : type + "." + name) + "(…)";
             if (changes(owner, name, descriptor)) {
@@ -46,21 +46,21 @@ final class FileChanges {
             if (!possible.isEmpty()) {
                 problems.warning(
                         WeaveCode.ATOMIC_FILES_EXCLUDED,
-                        subject,
+                        annotationUse,
                         "may change files by " + String.join(", ", possible)
                                 + ", which are outside the transaction and are not rolled back; change them when"
                                 + " the call has returned");
             }
-        } else if (subject.hasPolicy(BACKED_UP)) {
+        } else if (annotationUse.hasPolicy(BACKED_UP)) {
             problems.warning(
                     WeaveCode.ATOMIC_FILES_EXCLUDED,
-                    subject,
+                    annotationUse,
                     "changes files by " + String.join(", ", changes)
                             + ", which @BackedUp restores if the call fails, but not if the process crashes during"
                             + " it; where that matters, use an Outbox");
         } else {
             problems.error(
-                    subject,
+                    annotationUse,
                     "changes files by " + String.join(", ", changes)
                             + ", which are outside the transaction and would not be rolled back; change them when"
                             + " the call has returned, or by an Outbox, or add @BackedUp for their folder to this"

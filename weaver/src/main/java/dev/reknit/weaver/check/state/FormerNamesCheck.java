@@ -2,7 +2,7 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -15,25 +15,25 @@ public final class FormerNamesCheck implements Check {
     static final String ANNOTATION = "Ldev/reknit/FormerNames;";
 
     @Override
-    public void check(Subject subject, Problems problems) {
-        List<String> names = subject.annotation().texts("value");
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        List<String> names = annotationUse.annotation().texts("value");
         for (String each : names) {
             if (each.isBlank() || each.chars().anyMatch(Character::isWhitespace)) {
                 problems.error(
-                        subject, "value", each, "names as they were in the source", "is not a valid name; remove it");
+                        annotationUse, "value", each, "names as they were in the source", "is not a valid name; remove it");
             }
         }
-        FieldModel field = subject.field();
+        FieldModel field = annotationUse.field();
         if (field == null || mayBeSavedByName(field)) {
             return;
         }
         if (!State.has(field)) {
-            problems.warning(subject, "has no effect on a field that is not saved; remove it");
+            problems.warning(annotationUse, "has no effect on a field that is not saved; remove it");
             return;
         }
-        for (FieldModel each : subject.type().fields()) {
+        for (FieldModel each : annotationUse.type().fields()) {
             if (!each.name().equals(field.name()) && State.has(each)) {
-                checkAgainst(each, names, subject, problems);
+                checkAgainst(each, names, annotationUse, problems);
             }
         }
     }
@@ -46,14 +46,14 @@ public final class FormerNamesCheck implements Check {
                 && !field.descriptor().equals("Ljava/lang/String;");
     }
 
-    private static void checkAgainst(FieldModel other, List<String> names, Subject subject, Problems problems) {
+    private static void checkAgainst(FieldModel other, List<String> names, AnnotationUse annotationUse, Problems problems) {
         List<String> taken = of(other.annotations());
         String both = names.stream()
                 .filter(each -> each.equals(other.name()) || taken.contains(each))
                 .collect(Collectors.joining(", "));
         if (!both.isEmpty()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "value",
                     names,
                     null,

@@ -56,8 +56,8 @@ public record Initializer(List<Instruction> code) {
                 all.add(new Use(each.opcode() < Opcodes.PUTFIELD, used.owner(), used.name(), used.descriptor()));
             }
         }
-        return GivenFields.withReached(all, type, index, uses).stream()
-                .anyMatch(each -> GivenFields.isSetting(each, index)
+        return InputDerivedFields.withReached(all, type, index, uses).stream()
+                .anyMatch(each -> InputDerivedFields.isSetting(each, index)
                         || LibraryInputs.ofPlatform(each).isPresent()
                         || (each.owner().startsWith("java/util/concurrent/atomic/")
                                 && !each.name().equals("<init>")));

@@ -2,7 +2,7 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
@@ -26,40 +26,40 @@ public final class KeyCheck implements Check {
             "java/lang/Long");
 
     @Override
-    public void check(Subject subject, Problems problems) {
-        FieldModel field = subject.field();
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        FieldModel field = annotationUse.field();
         if (field == null) {
             return;
         }
-        boolean mayBeInherited = (subject.type().access() & Opcodes.ACC_ABSTRACT) != 0;
-        if (!mayBeInherited && !DurableCheck.isDurable(subject)) {
+        boolean mayBeInherited = (annotationUse.type().access() & Opcodes.ACC_ABSTRACT) != 0;
+        if (!mayBeInherited && !DurableCheck.isDurable(annotationUse)) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "is on a field of a class that is not @Checkpointed at class level; annotate the"
                             + " class, or remove this");
         }
         if (field.isStatic() || !field.isFinal()) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "is on a field that is " + (field.isStatic() ? "static" : "not final")
                             + ", but a key must identify one object and never change; make it a final instance"
                             + " field");
         }
-        if (!isKey(subject, Type.getType(field.descriptor()))) {
+        if (!isKey(annotationUse, Type.getType(field.descriptor()))) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "is on a " + Type.getType(field.descriptor()).getClassName()
                             + ", which has no unique string form; use one of " + KINDS);
         }
-        checkSingleKey(subject, field, problems);
+        checkSingleKey(annotationUse, field, problems);
     }
 
-    private static boolean isKey(Subject subject, Type type) {
+    private static boolean isKey(AnnotationUse annotationUse, Type type) {
         return switch (type.getSort()) {
             case Type.BYTE, Type.SHORT, Type.CHAR, Type.INT, Type.LONG -> true;
             case Type.OBJECT ->
                 CLASSES.contains(type.getInternalName())
-                        || subject.index()
+                        || annotationUse.index()
                                 .find(type.getInternalName())
                                 .filter(each -> (each.access() & Opcodes.ACC_ENUM) != 0)
                                 .isPresent();
@@ -68,15 +68,15 @@ public final class KeyCheck implements Check {
     }
 
     /** Rejects a second key. It is reported on the later field of a class, or on the subclass's field. */
-    private static void checkSingleKey(Subject subject, FieldModel field, Problems problems) {
-        for (ClassModel type : subject.hierarchy().classes()) {
+    private static void checkSingleKey(AnnotationUse annotationUse, FieldModel field, Problems problems) {
+        for (ClassModel type : annotationUse.hierarchy().classes()) {
             for (FieldModel each : type.fields()) {
-                if (type == subject.type() && each.name().equals(field.name())) {
+                if (type == annotationUse.type() && each.name().equals(field.name())) {
                     break;
                 }
                 if (each.annotation(Marks.KEY).isPresent()) {
                     problems.error(
-                            subject,
+                            annotationUse,
                             "is on a second field, beside " + type.simpleName() + "." + each.name()
                                     + "; use one key, combining both if necessary");
                     return;

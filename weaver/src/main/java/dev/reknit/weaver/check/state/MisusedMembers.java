@@ -4,7 +4,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -29,7 +29,7 @@ import net.bytebuddy.jar.asm.Type;
  *
  * @param at the class with state annotations
  */
-public record MisusedMembers(Subject at, StateWrites writes, Problems problems) {
+public record MisusedMembers(AnnotationUse at, StateWrites writes, Problems problems) {
     private static final String LAZY = "Lkotlin/Lazy;";
     private static final Pattern CLASS_IN_SIGNATURE = Pattern.compile("L([^;<]+)");
 
@@ -66,7 +66,7 @@ public record MisusedMembers(Subject at, StateWrites writes, Problems problems) 
                         .filter(application::has)
                         .flatMap(name -> at.index().find(name).stream())
                         .filter(part ->
-                                !DurableCheck.isDurable(new Subject(part, null, null, at.annotation(), at.index()))
+                                !DurableCheck.isDurable(new AnnotationUse(part, null, null, at.annotation(), at.index()))
                                         && !InjectedFields.isComponent(part)
                                         && !at.index().ephemerals().includes(part.name())
                                         && !new TypeVerdicts(at.types()).hasCodec(part.name()))

@@ -8,7 +8,7 @@ import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Lambdas;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.Application;
@@ -83,7 +83,7 @@ public final class StateWalk {
     public record Obstacle(
             String message, boolean certain, @Nullable LibraryField library) {
         /** Reports this obstacle: as an error if it is certain and the application's, otherwise at most as a warning. */
-        public void report(Subject at, Problems problems) {
+        public void report(AnnotationUse at, Problems problems) {
             if (library != null) {
                 if (certain && library.isBehindFinals()) {
                     problems.warning(WeaveCode.STATE_LIBRARY_FIELD, at, message);

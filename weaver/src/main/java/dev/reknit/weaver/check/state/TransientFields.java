@@ -4,7 +4,7 @@ import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.fields.FieldRole;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -32,7 +32,7 @@ public final class TransientFields {
     private TransientFields() {}
 
     /** Checks the types of {@code state}. Those that {@code declared} lacks may be held as one of their supertypes. */
-    static void check(Subject durable, StateTypes state, StateTypes declared, Problems problems) {
+    static void check(AnnotationUse durable, StateTypes state, StateTypes declared, Problems problems) {
         Application application = Application.of(durable.index(), durable.type().name());
         List<ClassModel> types = new TreeSet<>(state.declared())
                 .stream()
@@ -40,8 +40,8 @@ public final class TransientFields {
                         .flatMap(each -> durable.index().find(each).stream())
                         .toList();
         for (ClassModel each : types) {
-            Subject part =
-                    new Subject(each, /* method= */ null, /* field= */ null, durable.annotation(), durable.index());
+            AnnotationUse part =
+                    new AnnotationUse(each, /* method= */ null, /* field= */ null, durable.annotation(), durable.index());
             Set<String> serialized = application.weaves(each) && !DurableCheck.isDurable(part)
                     ? serialized(each, durable.index())
                     : Set.of();
@@ -95,7 +95,7 @@ public final class TransientFields {
      * Returns the transient fields that constructors set, unless recovery runs their initializers or a method that may
      * set them.
      */
-    private static Set<String> unset(Subject part, Application application) {
+    private static Set<String> unset(AnnotationUse part, Application application) {
         CodeUses code = new CodeUses(part.index());
 
         Set<String> unset = new TreeSet<>();

@@ -67,12 +67,12 @@ record TypeVerdicts(Types types) {
         if (name.startsWith("com/google/common/cache/") || name.startsWith("com/github/benmanes/caffeine/cache/")) {
             return name.endsWith("Cache") ? "which is a cache" : null;
         }
-        String own = NoData.why(name);
+        String own = NonDataTypes.why(name);
         if (own != null || !isPlatform(name)) {
             return own;
         }
         return supertypes(name)
-                .map(NoData::whyOfSubtypes)
+                .map(NonDataTypes::whyOfSubtypes)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

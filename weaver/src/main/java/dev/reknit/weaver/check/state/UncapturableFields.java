@@ -2,7 +2,7 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.weaver.check.Display;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ public final class UncapturableFields {
     private UncapturableFields() {}
 
     /** Returns a sentence with a remedy for each such field of a durable class and its superclasses. */
-    public static List<String> of(Subject durable) {
+    public static List<String> of(AnnotationUse durable) {
         List<String> found = new ArrayList<>();
         for (ClassModel type : durable.index().withSuperclasses(durable.type())) {
             for (FieldModel each : type.fields()) {

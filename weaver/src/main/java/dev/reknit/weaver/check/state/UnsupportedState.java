@@ -4,7 +4,7 @@ import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.Display;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.check.state.ConstructorCreations.Creation;
 import dev.reknit.weaver.model.ClassIndex;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record UnsupportedState(List<String> alwaysFailing, List<String> failingOnceSet) {
 
     /** Examines a durable class, given the classes of its state that are saved field by field. */
-    public static UnsupportedState of(Subject durable, List<ClassModel> state) {
+    public static UnsupportedState of(AnnotationUse durable, List<ClassModel> state) {
         if (!durable.index().services(StateCodec.class.getName()).isEmpty()) { // A codec may save any type.
             return new UnsupportedState(List.of(), List.of());
         }
@@ -50,7 +50,7 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
 
     /** Adds the findings about fields and elements whose declared type has no serializer. */
     private static void addTypesWithoutSerializer(
-            Subject durable, ObstacleReport report, Set<String> alwaysFailing, Set<String> failingOnceSet) {
+            AnnotationUse durable, ObstacleReport report, Set<String> alwaysFailing, Set<String> failingOnceSet) {
         ClassIndex index = durable.index();
         report.withoutSerializer().forEach((path, message) -> {
             // The path "Shop.buffer" yields the field "buffer". A longer one, such as "Shop.cart.buffer", yields a text
@@ -66,7 +66,7 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
     }
 
     /** Returns whether a field is final and holds a constructor argument. Spring's beans there are not saved. */
-    private static boolean mayBeBean(Subject durable, String field) {
+    private static boolean mayBeBean(AnnotationUse durable, String field) {
         return durable.type().field(field).filter(each -> each.isFinal()).isPresent()
                 && durable.type().methods().stream()
                         .flatMap(each -> each.writes().stream())
@@ -78,7 +78,7 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
 
     /** Adds the findings about unsaveable objects that the constructors of a class put into its fields. */
     private static void addUnsaveableCreations(
-            Subject durable,
+            AnnotationUse durable,
             ClassModel type,
             ObstacleReport report,
             Set<String> alwaysFailing,
@@ -95,7 +95,7 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
     }
 
     /** Adds the findings about the fields that the constructors of a class set to a lambda. */
-    private static void addLambdas(Subject durable, ClassModel type, ObstacleReport report, Collection<String> to) {
+    private static void addLambdas(AnnotationUse durable, ClassModel type, ObstacleReport report, Collection<String> to) {
         boolean isDurable = durable.types().is(durable.type().name(), type.name());
         if (isDurable || !SerialForms.isOfLibrary(type, durable.type(), durable.index())) {
             for (String field : UnsaveableState.fieldsOf(type, isDurable, durable.index())) {
@@ -111,7 +111,7 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
     }
 
     /** Returns whether a class is that of the durable object, or of a part that its constructor always creates. */
-    private static boolean isAlwaysPresent(ClassModel type, Subject durable) {
+    private static boolean isAlwaysPresent(ClassModel type, AnnotationUse durable) {
         return durable.types().is(durable.type().name(), type.name())
                 || ConstructorCreations.of(durable.type(), durable.index()).stream()
                         .anyMatch(each -> each.created().equals(type.name())

@@ -2,7 +2,7 @@ package dev.reknit.weaver.check.workflow;
 
 import dev.reknit.Workflow;
 import dev.reknit.weaver.check.MemberAccesses.Access;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -33,7 +33,7 @@ public final class ConstantPatches {
             AnnotationModel workflow = each.annotation(WorkflowMethods.WORKFLOW).orElse(null);
             Set<String> patches = workflow == null
                     ? Set.of()
-                    : of(new Subject(type, each, null, new AnnotationValues(Workflow.class, workflow), index));
+                    : of(new AnnotationUse(type, each, null, new AnnotationValues(Workflow.class, workflow), index));
             if (!patches.isEmpty()) {
                 lines.append(each.name() + each.descriptor() + "\t" + String.join("\t", patches) + "\n");
             }
@@ -41,7 +41,7 @@ public final class ConstantPatches {
         return lines.toString();
     }
 
-    private static Set<String> of(Subject workflow) {
+    private static Set<String> of(AnnotationUse workflow) {
         WorkflowCalls calls = new WorkflowCalls(workflow);
         Set<String> constant = new TreeSet<>();
         Set<String> switched = new HashSet<>();
@@ -66,7 +66,7 @@ public final class ConstantPatches {
      * Adds the accesses that a method reaches unconditionally. Others are left out, because a condition may be a switch
      * of the application, which differs between processes of the same code.
      */
-    private static void addUnconditional(Subject method, WorkflowCalls calls, Set<Access> to) {
+    private static void addUnconditional(AnnotationUse method, WorkflowCalls calls, Set<Access> to) {
         for (Access each : calls.of(method)) {
             if (each.unconditional && !each.isLambda() && to.add(each)) {
                 calls.target(each.use)

@@ -2,7 +2,7 @@ package dev.reknit.weaver.check.workflow;
 
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.WorkflowMethods;
@@ -21,11 +21,11 @@ import net.bytebuddy.utility.OpenedClassReader;
 final class DeferredLambdas {
     private static final Set<String> METHODS = Set.of("startChild", "continueWith");
 
-    private final Subject subject;
+    private final AnnotationUse annotationUse;
     private final WorkflowCalls calls;
 
-    DeferredLambdas(Subject subject, WorkflowCalls calls) {
-        this.subject = subject;
+    DeferredLambdas(AnnotationUse annotationUse, WorkflowCalls calls) {
+        this.annotationUse = annotationUse;
         this.calls = calls;
     }
 
@@ -38,12 +38,12 @@ final class DeferredLambdas {
                     && !isWorkflow(lambda.use)) {
                 Rest rest = new Rest();
                 CodeUses.read(
-                        subject.index(),
+                        annotationUse.index(),
                         lambda.use.owner(),
                         member -> member.equals(lambda.use.member()) ? rest : null);
                 if (rest.goesOn) {
                     problems.error(
-                            subject,
+                            annotationUse,
                             "passes Workflows." + each.use.name()
                                     + " a lambda that goes on after its call of a workflow, which has not run by then;"
                                     + " end the lambda with that call");

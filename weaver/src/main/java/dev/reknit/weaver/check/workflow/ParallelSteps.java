@@ -3,7 +3,7 @@ package dev.reknit.weaver.check.workflow;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.CodeUses.Use;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       still make it parallel or sequential.
  * </ul>
  */
-record ParallelSteps(Subject subject, WorkflowCalls calls) {
+record ParallelSteps(AnnotationUse annotationUse, WorkflowCalls calls) {
     private static final String STREAMS = "java/util/stream/";
     private static final Pattern HANDOFFS =
             Pattern.compile("execute|submit|invoke.*|schedule.*|fork|start|startVirtualThread|.*Async");
@@ -114,22 +114,22 @@ record ParallelSteps(Subject subject, WorkflowCalls calls) {
     private boolean isHandoff(Access call) {
         return !call.use.isField()
                 && HANDOFFS.matcher(call.use.name()).matches()
-                && subject.types().isAny(call.use.owner(), THREADS);
+                && annotationUse.types().isAny(call.use.owner(), THREADS);
     }
 
     /** Reports the steps that a task calls, naming the handoff or parallel call that moves it to another thread. */
     private void report(Access task, Access cause, Problems problems) {
-        List<Subject> called = new ArrayList<>(calls.callbacks(task));
+        List<AnnotationUse> called = new ArrayList<>(calls.callbacks(task));
         calls.reach(List.of(task)).forEach(each -> calls.target(each.use).ifPresent(called::add));
-        for (Subject each : called) {
+        for (AnnotationUse each : called) {
             String call = each.guarded().name() + " on another thread by " + cause.use.name();
             String remedy = "call it on the body's thread, or move the parallel work into one step";
             if (RecordedMethods.isStep(each)) {
-                problems.error(subject, "calls the step " + call + ", where it is not recorded; " + remedy);
+                problems.error(annotationUse, "calls the step " + call + ", where it is not recorded; " + remedy);
             } else if (each.guarded().has(Opcodes.ACC_ABSTRACT) && calls.isOfApplication(each)) {
                 problems.warning(
                         WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
-                        subject,
+                        annotationUse,
                         "calls " + call + "; if a step implements it, " + remedy);
             }
         }

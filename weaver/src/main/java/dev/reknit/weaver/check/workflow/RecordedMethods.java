@@ -4,8 +4,8 @@ import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
-import dev.reknit.weaver.check.Surroundings;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.state.AtomicCheck;
 import dev.reknit.weaver.check.state.JournaledCheck;
 import dev.reknit.weaver.model.AnnotationModel;
@@ -49,7 +49,7 @@ public final class RecordedMethods {
     private record Inherited(
             ClassModel owner, MethodModel method, @Nullable AnnotationModel step) {
         String display() {
-            return Surroundings.simpleName(owner.name()) + "." + method.display();
+            return NestTraversal.simpleName(owner.name()) + "." + method.display();
         }
     }
 
@@ -71,9 +71,9 @@ public final class RecordedMethods {
     }
 
     /** Returns whether the subject is a workflow step, or the undo method of a step. */
-    public static boolean isStep(Subject subject) {
-        MethodModel method = subject.method();
-        return method != null && new RecordedMethods(subject.type(), subject.index()).step(method) != null;
+    public static boolean isStep(AnnotationUse annotationUse) {
+        MethodModel method = annotationUse.method();
+        return method != null && new RecordedMethods(annotationUse.type(), annotationUse.index()).step(method) != null;
     }
 
     /**
@@ -108,7 +108,7 @@ public final class RecordedMethods {
     }
 
     /** Returns whether a step has an undo method. */
-    static boolean hasUndo(Subject step) {
+    static boolean hasUndo(AnnotationUse step) {
         AnnotationModel annotation = new RecordedMethods(step.type(), step.index()).step(step.guarded());
         return annotation != null
                 && !annotation.values().getOrDefault("undo", "").equals("");
@@ -146,7 +146,7 @@ public final class RecordedMethods {
         for (Inherited each : overridden) {
             String loss = lostGuarantee(each, method, each == overridden.get(0));
             if (loss != null) {
-                problems.error(subject(method, each), "overrides " + each.display() + ", but " + loss);
+                problems.error(annotationUse(method, each), "overrides " + each.display() + ", but " + loss);
                 return;
             }
         }
@@ -195,9 +195,9 @@ public final class RecordedMethods {
                     boolean recorded = isWorkflow(ancestor.method) ? isWorkflow(each) : step != null;
                     if (owner != type && !recorded && !each.has(Opcodes.ACC_ABSTRACT)) {
                         problems.error(
-                                subject(null, ancestor),
+                                annotationUse(null, ancestor),
                                 "implements " + ancestor.display() + " by a method of "
-                                        + Surroundings.simpleName(owner.name())
+                                        + NestTraversal.simpleName(owner.name())
                                         + ", which is not recorded; override it here");
                     }
                     return;
@@ -207,12 +207,12 @@ public final class RecordedMethods {
     }
 
     /** Returns the subject of an error, which names the ancestor's kind of annotation. */
-    private Subject subject(@Nullable MethodModel method, Inherited ancestor) {
+    private AnnotationUse annotationUse(@Nullable MethodModel method, Inherited ancestor) {
         Optional<AnnotationModel> workflow = ancestor.method.annotation(WorkflowMethods.WORKFLOW);
         AnnotationModel stepWithoutValues = UNDO;
         AnnotationValues values = new AnnotationValues(
                 workflow.isPresent() ? Workflow.class : Step.class, workflow.orElse(stepWithoutValues));
-        return new Subject(type, method, null, values, index);
+        return new AnnotationUse(type, method, null, values, index);
     }
 
     /**

@@ -4,7 +4,7 @@ import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.state.StateWalk;
 import dev.reknit.weaver.model.MethodModel;
@@ -16,21 +16,21 @@ import net.bytebuddy.jar.asm.Type;
 public final class StepCheck implements Check {
 
     @Override
-    public void check(Subject subject, Problems problems) {
-        MethodModel method = subject.guarded();
-        checkResult(subject, problems);
-        String undo = subject.annotation().text("undo");
-        RecordedMethods recorded = new RecordedMethods(subject.type(), subject.index());
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        MethodModel method = annotationUse.guarded();
+        checkResult(annotationUse, problems);
+        String undo = annotationUse.annotation().text("undo");
+        RecordedMethods recorded = new RecordedMethods(annotationUse.type(), annotationUse.index());
         if (undo.isEmpty() || recorded.inheritsUndo(method, undo)) {
             return;
         }
-        MethodModel found = subject.type().methods().stream()
+        MethodModel found = annotationUse.type().methods().stream()
                 .filter(each -> WorkflowMethods.undoes(each, method))
                 .max(Comparator.comparingInt(each -> Type.getArgumentCount(each.descriptor())))
                 .orElse(null);
         if (found == null) {
             problems.error(
-                    subject,
+                    annotationUse,
                     "undo",
                     undo,
                     "a method of this class with the step's parameters, and then an Optional of its result or a boolean",
@@ -40,7 +40,7 @@ public final class StepCheck implements Check {
                     ? "boolean, which is then false"
                     : "Optional, which then lacks the result";
             problems.error(
-                    subject,
+                    annotationUse,
                     "is also undone after it has failed, because a timeout may hide a success, and " + undo
                             + " cannot tell; give " + undo + " a last parameter " + parameter);
         }
@@ -53,16 +53,16 @@ public final class StepCheck implements Check {
     }
 
     /** Rejects a result that cannot be recorded. */
-    static void checkResult(Subject subject, Problems problems) {
-        MethodModel method = subject.guarded();
-        if (method.isAsynchronous() || method.isSuspend() || DeferredWork.isGuarded(method, subject.index())) {
-            problems.error(subject, "cannot record an asynchronous result; return the value itself");
-        } else if (new RecordedMethods(subject.type(), subject.index()).recordsResult(method)) {
-            checkValue(subject, "the result", Signatures.result(method), problems);
+    static void checkResult(AnnotationUse annotationUse, Problems problems) {
+        MethodModel method = annotationUse.guarded();
+        if (method.isAsynchronous() || method.isSuspend() || DeferredWork.isGuarded(method, annotationUse.index())) {
+            problems.error(annotationUse, "cannot record an asynchronous result; return the value itself");
+        } else if (new RecordedMethods(annotationUse.type(), annotationUse.index()).recordsResult(method)) {
+            checkValue(annotationUse, "the result", Signatures.result(method), problems);
         }
     }
 
-    static void checkValue(Subject subject, String path, TypeUse type, Problems problems) {
-        StateWalk.recorded(subject.types(), path, type).forEach(each -> each.report(subject, problems));
+    static void checkValue(AnnotationUse annotationUse, String path, TypeUse type, Problems problems) {
+        StateWalk.recorded(annotationUse.types(), path, type).forEach(each -> each.report(annotationUse, problems));
     }
 }

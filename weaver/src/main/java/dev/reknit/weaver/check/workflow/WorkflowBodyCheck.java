@@ -3,10 +3,10 @@ package dev.reknit.weaver.check.workflow;
 import dev.reknit.Retry;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.MemberAccesses.Access;
-import dev.reknit.weaver.check.Outside;
+import dev.reknit.weaver.check.ExternalResources;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -39,22 +39,22 @@ final class WorkflowBodyCheck {
             Pattern.compile("(add|put|remove|retain|replace|offer|poll|compute|set|getAnd|increment|decrement).*"
                     + "|clear|push|pop|merge|sort|append|insert|.*And[GS]et");
 
-    private final Subject subject;
+    private final AnnotationUse annotationUse;
     private final Problems problems;
     private final WorkflowCalls calls;
     /** The accesses of the workflow method and of the methods that it reaches. */
     private final List<Access> body;
 
-    WorkflowBodyCheck(Subject subject, Problems problems) {
-        this.subject = subject;
+    WorkflowBodyCheck(AnnotationUse annotationUse, Problems problems) {
+        this.annotationUse = annotationUse;
         this.problems = problems;
-        calls = new WorkflowCalls(subject);
-        body = calls.reach(calls.of(subject));
+        calls = new WorkflowCalls(annotationUse);
+        body = calls.reach(calls.of(annotationUse));
     }
 
     void check() {
-        new ParallelSteps(subject, calls).check(body, problems);
-        new DeferredLambdas(subject, calls).check(body, problems);
+        new ParallelSteps(annotationUse, calls).check(body, problems);
+        new DeferredLambdas(annotationUse, calls).check(body, problems);
         checkWaits();
         checkHandlers();
         checkFields();
@@ -74,7 +74,7 @@ final class WorkflowBodyCheck {
                     || calls.step(each).filter(WorkflowBodyCheck::hasLongDelay).isPresent()) {
                 problems.warning(
                         WeaveCode.ATTRIBUTE_INEFFECTIVE,
-                        subject,
+                        annotationUse,
                         "keeps its thread during " + (waits ? owner + name : "the retry delays of " + name)
                                 + "; call it outside of try-finally, catch (Throwable), resources and monitors");
             }
@@ -82,12 +82,12 @@ final class WorkflowBodyCheck {
     }
 
     /** Returns whether the last delay of a step's retry is so long that the engine would release the thread. */
-    private static boolean hasLongDelay(Subject step) {
+    private static boolean hasLongDelay(AnnotationUse step) {
         AnnotationValues retry = new Declarations(step.type(), step.index())
                 .find(step.guarded(), Type.getDescriptor(Retry.class))
                 .map(each -> new AnnotationValues(Retry.class, each.annotation()))
                 .filter(each ->
-                        Shape.fits(new Subject(step.type(), step.method(), null, each, step.index()), new Problems()))
+                        Shape.fits(new AnnotationUse(step.type(), step.method(), null, each, step.index()), new Problems()))
                 .orElse(null);
         if (retry == null || retry.number("maxRetries") == 0) {
             return false;
@@ -115,7 +115,7 @@ final class WorkflowBodyCheck {
             calls.step(each)
                     .ifPresent(step -> problems.warning(
                             WeaveCode.ATTRIBUTE_INEFFECTIVE,
-                            subject,
+                            annotationUse,
                             "catches only StepFailedException from the step "
                                     + step.guarded().name()
                                     + ", whose exceptions keep their classes; catch those classes too"));
@@ -125,7 +125,7 @@ final class WorkflowBodyCheck {
     /** Rejects a field that the body reads and a step changes, because a replay skips the step. */
     private void checkFields() {
         Set<String> read = fieldsReadByBody();
-        for (Subject step : body.stream()
+        for (AnnotationUse step : body.stream()
                 .flatMap(each -> calls.step(each).stream())
                 .distinct()
                 .toList()) {
@@ -138,7 +138,7 @@ final class WorkflowBodyCheck {
                         && read.contains(declaration(field.use))
                         && !body.contains(each)) {
                     problems.error(
-                            subject,
+                            annotationUse,
                             "reads the field " + field.use.name() + ", which the step "
                                     + step.guarded().name()
                                     + " does not change in a replay; return the value from the step");
@@ -176,9 +176,9 @@ final class WorkflowBodyCheck {
      * Returns whether a field belongs to the step's own class or a supertype. Fields of other classes mostly belong to
      * results, which are recorded.
      */
-    private boolean isOfReceiver(Use field, Subject step) {
+    private boolean isOfReceiver(Use field, AnnotationUse step) {
         return !field.name().startsWith(Marks.PREFIX)
-                && subject.types().is(step.type().name(), field.owner());
+                && annotationUse.types().is(step.type().name(), field.owner());
     }
 
     /** Identifies a field by its name and its declaring class, whichever subclass an instruction names. */
@@ -193,7 +193,7 @@ final class WorkflowBodyCheck {
 
     /** Rejects a workflow that has undo methods, but does not list the exceptions after which they run. */
     private void checkFailOn() {
-        if (subject.annotation().isWritten("failOn")) {
+        if (annotationUse.annotation().isWritten("failOn")) {
             return;
         }
         body.stream()
@@ -201,7 +201,7 @@ final class WorkflowBodyCheck {
                 .filter(RecordedMethods::hasUndo)
                 .findFirst()
                 .ifPresent(step -> problems.error(
-                        subject,
+                        annotationUse,
                         "undoes " + step.guarded().name() + " only after an exception of failOn; list your business"
                                 + " exceptions there, or write failOn = {} if only a cancellation undoes it"));
     }
@@ -212,16 +212,16 @@ final class WorkflowBodyCheck {
             if (each.use.owner().equals(WorkflowCalls.WORKFLOWS) && REJECTED.contains(each.use.name())) {
                 problems.warning(
                         WeaveCode.WORKFLOW_CALL_REJECTED,
-                        subject,
+                        annotationUse,
                         "calls Workflows." + each.use.name()
                                 + " in its body, which blocks the run; move that into a step");
             }
-            // Outside.place names the external resource that a JDK call uses, and is empty if there is none.
+            // ExternalResources.place names the external resource that a JDK call uses, and is empty if there is none.
             if (!each.use.isField()
-                    && !Outside.place(each.use.owner(), each.use.name()).isEmpty()) {
+                    && !ExternalResources.place(each.use.owner(), each.use.name()).isEmpty()) {
                 problems.warning(
                         WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
-                        subject,
+                        annotationUse,
                         "repeats " + each.use.name() + " in each replay; move that into a step");
             }
         }

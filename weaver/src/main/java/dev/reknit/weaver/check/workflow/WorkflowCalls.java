@@ -3,7 +3,7 @@ package dev.reknit.weaver.check.workflow;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.MemberAccesses;
 import dev.reknit.weaver.check.MemberAccesses.Access;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -24,18 +24,18 @@ final class WorkflowCalls {
 
     private static final int MAX_ACCESSES = 20_000;
 
-    private final Subject workflow;
+    private final AnnotationUse workflow;
     private final Application application;
     private final Map<String, Map<String, List<Access>>> code = new HashMap<>();
-    private final Map<Use, Optional<Subject>> targets = new HashMap<>();
+    private final Map<Use, Optional<AnnotationUse>> targets = new HashMap<>();
 
-    WorkflowCalls(Subject workflow) {
+    WorkflowCalls(AnnotationUse workflow) {
         this.workflow = workflow;
         application = Application.of(workflow.index(), workflow.type().name());
     }
 
     /** Finds the declaration of a called method outside of the JDK and the engine. */
-    Optional<Subject> target(Use call) {
+    Optional<AnnotationUse> target(Use call) {
         return call.isField()
                         || RawClassFile.isPlatform(call.owner())
                         || call.owner().equals(WORKFLOWS)
@@ -46,18 +46,18 @@ final class WorkflowCalls {
                                 .flatMap(
                                         type -> type
                                                 .method(call.name(), call.descriptor())
-                                                .map(each -> subject(type, each))
+                                                .map(each -> annotationUse(type, each))
                                                 .stream())
                                 .findFirst());
     }
 
-    Optional<Subject> step(Access call) {
+    Optional<AnnotationUse> step(Access call) {
         return target(call.use).filter(RecordedMethods::isStep);
     }
 
     /** Returns the methods that a lambda runs, or those of a new thread, task or anonymous object. */
-    List<Subject> callbacks(Access access) {
-        Subject target = target(access.use).orElse(null);
+    List<AnnotationUse> callbacks(Access access) {
+        AnnotationUse target = target(access.use).orElse(null);
         if (target == null || access.isLambda()) {
             return Stream.ofNullable(target).toList();
         }
@@ -66,12 +66,12 @@ final class WorkflowCalls {
                 List.of("java/lang/Runnable", "java/util/concurrent/Callable", "java/util/concurrent/ForkJoinTask");
         return access.use.name().equals("<init>")
                         && (type.local() || workflow.types().isAny(type.name(), tasks))
-                ? type.methods().stream().map(each -> subject(type, each)).toList()
+                ? type.methods().stream().map(each -> annotationUse(type, each)).toList()
                 : List.of();
     }
 
     /** Returns the accesses in a method's own code, without following its calls. */
-    List<Access> of(Subject method) {
+    List<Access> of(AnnotationUse method) {
         return code.computeIfAbsent(method.type().name(), type -> MemberAccesses.of(type, workflow.index()))
                 .getOrDefault(method.guarded().name() + method.guarded().descriptor(), List.of());
     }
@@ -94,7 +94,7 @@ final class WorkflowCalls {
         return all;
     }
 
-    boolean isOfApplication(Subject method) {
+    boolean isOfApplication(AnnotationUse method) {
         return application.has(method.type().name());
     }
 
@@ -105,7 +105,7 @@ final class WorkflowCalls {
                 .flatMap(each -> workflow.index().find(each).stream());
     }
 
-    Subject subject(ClassModel type, MethodModel method) {
-        return new Subject(type, method, null, workflow.annotation(), workflow.index());
+    AnnotationUse annotationUse(ClassModel type, MethodModel method) {
+        return new AnnotationUse(type, method, null, workflow.annotation(), workflow.index());
     }
 }

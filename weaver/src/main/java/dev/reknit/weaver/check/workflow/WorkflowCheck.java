@@ -4,7 +4,7 @@ import dev.reknit.runtime.config.Durations;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.model.MethodModel;
 import java.time.temporal.ChronoUnit;
@@ -31,41 +31,41 @@ public final class WorkflowCheck implements Check {
             "Timeout");
 
     @Override
-    public void check(Subject subject, Problems problems) {
-        MethodModel method = subject.guarded();
-        long version = subject.annotation().number("version");
+    public void check(AnnotationUse annotationUse, Problems problems) {
+        MethodModel method = annotationUse.guarded();
+        long version = annotationUse.annotation().number("version");
         if (version < 1) {
-            problems.error(subject, "version", version, "1 or more", "is out of range");
+            problems.error(annotationUse, "version", version, "1 or more", "is out of range");
         }
         for (String attribute : List.of("keep", "keepFailed")) {
-            String keep = subject.annotation().text(attribute);
+            String keep = annotationUse.annotation().text(attribute);
             if (!isRetention(keep) && !(keep.isEmpty() && attribute.equals("keep"))) {
-                problems.error(subject, attribute, keep, "a duration of 1s or more, such as 24h", "is out of range");
+                problems.error(annotationUse, attribute, keep, "a duration of 1s or more, such as 24h", "is out of range");
             }
         }
-        long concurrency = subject.annotation().number("concurrency");
+        long concurrency = annotationUse.annotation().number("concurrency");
         if (concurrency < 0 || concurrency > MAX_CONCURRENCY) {
-            problems.error(subject, "concurrency", concurrency, "0 to " + MAX_CONCURRENCY, "is out of range");
+            problems.error(annotationUse, "concurrency", concurrency, "0 to " + MAX_CONCURRENCY, "is out of range");
         }
         if (method.keys().size() > 1) {
-            problems.error(subject, "has several @Key parameters; keep one");
+            problems.error(annotationUse, "has several @Key parameters; keep one");
         }
         List<TypeUse> parameters = Signatures.parameters(method);
         for (int i = 0; i < parameters.size(); i++) {
-            StepCheck.checkValue(subject, "argument " + (i + 1), parameters.get(i), problems);
+            StepCheck.checkValue(annotationUse, "argument " + (i + 1), parameters.get(i), problems);
         }
-        if (!RecordedMethods.isStep(subject)) {
-            StepCheck.checkResult(subject, problems);
+        if (!RecordedMethods.isStep(annotationUse)) {
+            StepCheck.checkResult(annotationUse, problems);
             for (String each : POLICIES) {
                 if (method.annotation("Ldev/reknit/" + each + ";").isPresent()) {
                     problems.error(
-                            subject,
+                            annotationUse,
                             "cannot be combined with @" + each.substring(each.indexOf('/') + 1)
                                     + "; move that to a step, or add @Step to make the method one durable call");
                 }
             }
-            if (!subject.type().isWoven()) {
-                new WorkflowBodyCheck(subject, problems).check();
+            if (!annotationUse.type().isWoven()) {
+                new WorkflowBodyCheck(annotationUse, problems).check();
             }
         }
     }

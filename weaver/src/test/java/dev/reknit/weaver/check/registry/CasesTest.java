@@ -3,11 +3,11 @@ package dev.reknit.weaver.check.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.WeaveResult;
 import dev.reknit.weaver.check.Annotations;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.replay.ReplayCheck;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -143,7 +143,7 @@ class CasesTest {
         MethodModel method = type.method("delay", "()V").orElseThrow();
         Problems problems = new Problems();
 
-        Checks.check(new Subject(type, method, null, uses(method.annotations()).get(0), INDEX), problems);
+        Checks.check(new AnnotationUse(type, method, null, uses(method.annotations()).get(0), INDEX), problems);
 
         assertThat(problems.all())
                 .extracting(Problem::line)
@@ -156,9 +156,9 @@ class CasesTest {
     void woven_class_has_no_more_problems_than_before() throws Exception {
         for (String name : List.of("RedundantCases$Fields", "RetryCases$Writes", "FallbackCases$Methods")) {
             byte[] before = bytes(Class.forName((PACKAGE + name).replace('/', '.')));
-            Weaving once = Weaver.standard().weave(before, INDEX);
+            WeaveResult once = Weaver.standard().weave(before, INDEX);
 
-            Weaving twice = Weaver.standard().weave(once.classFile(), INDEX);
+            WeaveResult twice = Weaver.standard().weave(once.classFile(), INDEX);
 
             assertThat(twice.alreadyWoven()).isTrue();
             assertThat(once.report().problems()).containsAll(twice.report().problems());
@@ -170,8 +170,8 @@ class CasesTest {
         List<Problem> omitted = new ArrayList<>();
         for (String each : FILES) {
             for (Class<?> nested : nested(each)) {
-                Weaving full = Weaver.standard().weave(bytes(nested), INDEX);
-                Weaving quick = Weaver.standard().withoutHints().weave(bytes(nested), INDEX);
+                WeaveResult full = Weaver.standard().weave(bytes(nested), INDEX);
+                WeaveResult quick = Weaver.standard().withoutHints().weave(bytes(nested), INDEX);
 
                 assertThat(quick.classFile()).as(nested.getName()).isEqualTo(full.classFile());
                 List<Problem> missing = new ArrayList<>(full.report().problems());
@@ -302,9 +302,9 @@ class CasesTest {
             ClassModel type, MethodModel method, FieldModel field, List<AnnotationValues> uses) {
         Problems problems = new Problems();
         for (AnnotationValues each : uses) {
-            Subject subject = new Subject(type, method, field, each, INDEX);
-            Checks.check(subject, problems);
-            ReplayCheck.check(subject, problems);
+            AnnotationUse annotationUse = new AnnotationUse(type, method, field, each, INDEX);
+            Checks.check(annotationUse, problems);
+            ReplayCheck.check(annotationUse, problems);
         }
         assertThat(problems.all())
                 .as("warnings that the agent logs need a code")

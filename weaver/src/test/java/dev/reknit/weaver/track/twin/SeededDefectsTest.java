@@ -32,8 +32,8 @@ class SeededDefectsTest {
         FIELD_WITHOUT_BARRIER("dev.reknit.weaver.track.twin.Node", "dev/reknit/weaver/track/twin/Node", "reknit$touch"),
         ARRAY_WITHOUT_BARRIER("dev.reknit.weaver.track.twin.World", STATE + "ArrayLog", "write"),
         RANGE_WITHOUT_BARRIER("dev.reknit.weaver.track.twin.World", STATE + "ArrayLog", "all"),
-        ARGUMENT_NOT_MET("dev.reknit.weaver.track.twin.World", STATE + "UndoLog", "meet"),
-        FOREIGN_OBJECT_NOT_COPIED("dev.reknit.weaver.track.twin.World", STATE + "UndoLog", "reach"),
+        ARGUMENT_NOT_MET("dev.reknit.weaver.track.twin.World", STATE + "UndoLog", "copyArgument"),
+        FOREIGN_OBJECT_NOT_COPIED("dev.reknit.weaver.track.twin.World", STATE + "UndoLog", "copyRead"),
         NEEDED_ENTRY_DROPPED("dev.reknit.runtime.state.FieldsUndo", STATE + "ScopeIds", "isWithin"),
         NEEDED_ELEMENT_DROPPED("dev.reknit.runtime.state.ArrayLog$ArrayUndo", STATE + "ArrayMarks", "handOver"),
         NEIGHBOUR_WITHOUT_BARRIER(

@@ -4,7 +4,7 @@ import dev.reknit.NoQuorumException;
 import dev.reknit.cluster.internal.config.ClusterSettings;
 import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.protocol.Committed;
-import dev.reknit.cluster.internal.raft.Machine;
+import dev.reknit.cluster.internal.raft.RatisStateMachine;
 import dev.reknit.cluster.internal.raft.Node;
 import dev.reknit.cluster.internal.rpc.Connections;
 import java.util.concurrent.ExecutionException;
@@ -139,7 +139,7 @@ public final class Reads {
         long pause = FIRST_PAUSE_NANOS;
         long next = System.nanoTime();
         while (true) {
-            Machine machine = node.machine();
+            RatisStateMachine machine = node.machine();
             TermIndex before = machine.applied();
             if (condition.getAsBoolean()) {
                 return true;

@@ -4,7 +4,7 @@ import dev.reknit.cluster.ClusterCode;
 import dev.reknit.cluster.internal.config.ClusterSettings;
 import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.protocol.Report;
-import dev.reknit.cluster.internal.raft.Machine;
+import dev.reknit.cluster.internal.raft.RatisStateMachine;
 import dev.reknit.cluster.internal.raft.Node;
 import dev.reknit.cluster.internal.state.Decisions;
 import dev.reknit.cluster.internal.state.ReplicatedState;
@@ -30,7 +30,7 @@ public final class Health {
     private volatile long hangingCall = Decisions.NONE;
 
     /** The state machine that {@link #progress} describes. A restarted server has a new one. */
-    private volatile @Nullable Machine sampled;
+    private volatile @Nullable RatisStateMachine sampled;
 
     public Health(ClusterSettings settings, Node node, ReplicatedState state, Monitor monitor) {
         this.tolerance = settings.timeout();
@@ -43,7 +43,7 @@ public final class Health {
 
     /** Samples this member's progress. Runs {@code resign} if this member is the leader and its disk hangs. */
     public void update(List<Report> all, Runnable resign) throws IOException {
-        Machine machine = node.machine();
+        RatisStateMachine machine = node.machine();
         if (sampled != machine || node.member() == null) {
             progress = new Progress(tolerance);
             sampled = machine;

@@ -45,7 +45,7 @@ public final class Membership {
     private final Reports reports;
     private final FormerStore former;
     private final ProtocolNegotiation protocol;
-    private final Listeners listeners;
+    private final NonVotingMembers nonVotingMembers;
 
     public Membership(
             ClusterSettings settings,
@@ -55,7 +55,7 @@ public final class Membership {
             Reports reports,
             FormerStore former,
             ProtocolNegotiation protocol,
-            Listeners listeners) {
+            NonVotingMembers nonVotingMembers) {
         this.settings = settings;
         this.node = node;
         this.state = state;
@@ -63,7 +63,7 @@ public final class Membership {
         this.reports = reports;
         this.former = former;
         this.protocol = protocol;
-        this.listeners = listeners;
+        this.nonVotingMembers = nonVotingMembers;
     }
 
     public void answer(PeerService service) {
@@ -185,7 +185,7 @@ public final class Membership {
         List<Peer> after = new ArrayList<>(before);
         after.remove(namesake);
         after.add(peer);
-        listeners.evictUnreachable();
+        nonVotingMembers.evictUnreachable();
         node.changeMembers(before, after);
         return Wire.NOTHING;
     }
@@ -198,12 +198,12 @@ public final class Membership {
         }
         Peer peer = checkAddress(applicant);
         protocol.checkSupportedBy(reports.of(peer));
-        listeners.evictUnreachable();
+        nonVotingMembers.evictUnreachable();
         Optional<Peer> namesake = Stream.concat(node.peers().stream(), node.listeners().stream())
                 .filter(each -> each.name().equals(peer.name()))
                 .findFirst();
         if (namesake.isEmpty()) {
-            listeners.admit(peer);
+            nonVotingMembers.admit(peer);
         } else if (!namesake.get().equals(peer)) {
             throw nameTaken(namesake.get());
         }
@@ -211,7 +211,7 @@ public final class Membership {
     }
 
     public synchronized void evictListeners() throws IOException {
-        listeners.evictSilent();
+        nonVotingMembers.evictSilent();
     }
 
     private synchronized byte[] removeVoter(String name) throws IOException {

@@ -69,7 +69,7 @@ public final class Node implements AutoCloseable {
     private final Object saving = new Object();
 
     private volatile Peer self;
-    private volatile Machine machine;
+    private volatile RatisStateMachine machine;
     private volatile @Nullable RaftServer server;
     private volatile @Nullable FollowerCommits commits;
 
@@ -97,7 +97,7 @@ public final class Node implements AutoCloseable {
         this.service = service;
         this.monitor = monitor;
         this.self = new Peer(settings.self(), settings.address());
-        this.machine = new Machine(state, metadata, monitor, settings.snapshotEvery());
+        this.machine = new RatisStateMachine(state, metadata, monitor, settings.snapshotEvery());
     }
 
     // ---- life cycle
@@ -128,7 +128,7 @@ public final class Node implements AutoCloseable {
         if (fenced) {
             return;
         }
-        machine = new Machine(state, metadata, monitor, settings.snapshotEvery());
+        machine = new RatisStateMachine(state, metadata, monitor, settings.snapshotEvery());
         state.clear();
         LogFiles files = LogFiles.of(settings);
         Path headless = files.headless();
@@ -187,7 +187,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private RaftServer build(Peer as, Machine with) throws IOException {
+    private RaftServer build(Peer as, RatisStateMachine with) throws IOException {
         AppendReplies replies =
                 new AppendReplies(new Backtracking(this::division), new DurableAcknowledgements(this::isDurable));
         Parameters parameters = new Parameters();
@@ -266,7 +266,7 @@ public final class Node implements AutoCloseable {
         return self;
     }
 
-    public Machine machine() {
+    public RatisStateMachine machine() {
         return machine;
     }
 
@@ -545,7 +545,7 @@ public final class Node implements AutoCloseable {
      */
     public void save() throws IOException {
         synchronized (saving) {
-            Machine current = machine;
+            RatisStateMachine current = machine;
             long applied = current.applied().getIndex();
             long deadline = System.nanoTime() + settings.timeout().toNanos();
             do {

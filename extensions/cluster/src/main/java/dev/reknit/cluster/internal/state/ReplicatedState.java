@@ -67,7 +67,7 @@ public final class ReplicatedState {
     private final Set<Long> givenUp;
     private final Sessions sessions = new Sessions();
     private final LeaseTable leases = new LeaseTable();
-    private final Foundings foundings = new Foundings();
+    private final InitialStates initialStates = new InitialStates();
     private volatile Map<Member, ObjectState> objects = new ConcurrentHashMap<>();
 
     /** The objects that are still in a member's former store, each with the name of that member. */
@@ -239,10 +239,10 @@ public final class ReplicatedState {
 
     private void found(Found found, long place) {
         if (objects.containsKey(found.object())) {
-            foundings.drop(found.founding());
+            initialStates.drop(found.founding());
             return;
         }
-        byte[] whole = foundings.add(found);
+        byte[] whole = initialStates.add(found);
         if (whole == null) {
             return;
         }
@@ -283,7 +283,7 @@ public final class ReplicatedState {
             instances.removed(each, index);
         }
         if (remove.erase()) {
-            foundings.clear();
+            initialStates.clear();
             erasedAt = index;
         }
     }
@@ -578,7 +578,7 @@ public final class ReplicatedState {
         }
         changed.removeIf(each -> !each.hasCalls() && !each.isUnconfirmed());
         snapshotHasCalls = !changed.isEmpty();
-        foundings.write(to);
+        initialStates.write(to);
         leases.write(to);
         to.writeUTF(String.join(",", admitted));
         to.writeInt(reserved.size());
@@ -611,7 +611,7 @@ public final class ReplicatedState {
         millis = from.readLong();
         sessions.read(from);
         readObjects(from, version);
-        foundings.read(from);
+        initialStates.read(from);
         reserved.clear();
         if (version > 1) {
             leases.read(from);

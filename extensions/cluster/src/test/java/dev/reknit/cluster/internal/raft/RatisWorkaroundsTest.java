@@ -198,7 +198,7 @@ class RatisWorkaroundsTest {
     }
 
     private void delayTruncation(TestMember member, CompletableFuture<Void> until) throws Exception {
-        Machine machine = follower.machine();
+        RatisStateMachine machine = follower.machine();
         member.interceptLogWriter(new BaseStateMachine() {
             @Override
             public CompletableFuture<Void> truncate(long index) {

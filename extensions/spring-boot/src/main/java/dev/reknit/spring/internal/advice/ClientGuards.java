@@ -1,6 +1,6 @@
 package dev.reknit.spring.internal.advice;
 
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.MethodGuard;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
 import java.lang.reflect.Method;
@@ -77,7 +77,7 @@ public final class ClientGuards implements BeanPostProcessor {
             }
             for (Method each : client.getMethods()) {
                 if (Modifier.isAbstract(each.getModifiers())
-                        && Declared.of(each, client).hasPolicies()) {
+                        && AnnotationLookup.of(each, client).hasPolicies()) {
                     guards.putIfAbsent(each, GuardedInvocation.guard(client, each));
                 }
             }

@@ -2,7 +2,7 @@ package dev.reknit.spring.internal.advice;
 
 import dev.reknit.Step;
 import dev.reknit.Workflow;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.SuspendFunction;
 import dev.reknit.runtime.internal.ContainerProxies;
 import dev.reknit.spring.ReknitProperties.Transactions;
@@ -196,12 +196,12 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
     }
 
     /** Returns whether a transactional method is a step, and remembers it if so. */
-    private boolean registerStep(Method method, Declared declared) {
-        if (declared.annotation(Step.class) != null && ContextLifecycle.HAS_WORKFLOWS) {
+    private boolean registerStep(Method method, AnnotationLookup annotationLookup) {
+        if (annotationLookup.annotation(Step.class) != null && ContextLifecycle.HAS_WORKFLOWS) {
             steps.add(method);
             return true;
         }
-        if (declared.annotation(Workflow.class) != null && declared.annotation(Step.class) == null) {
+        if (annotationLookup.annotation(Workflow.class) != null && annotationLookup.annotation(Step.class) == null) {
             throw new IllegalStateException(method.getDeclaringClass().getName() + "." + method.getName()
                     + " is a @Workflow with @Transactional, but a transaction cannot span a restart;"
                     + " move @Transactional to its steps");
@@ -229,9 +229,9 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
                 return false;
             }
             Method method = AopUtils.getMostSpecificMethod(called, target);
-            Declared declared = Declared.of(method);
-            if (!(declared.isWoven() || BY_ASPECTJ.get(method.getDeclaringClass()))
-                    || !declared.isGuarded()
+            AnnotationLookup annotationLookup = AnnotationLookup.of(method);
+            if (!(annotationLookup.isWoven() || BY_ASPECTJ.get(method.getDeclaringClass()))
+                    || !annotationLookup.isGuarded()
                     || (ofProxy != null
                             && ofProxy.contains(PolicyAdvisor.this)
                             && pointcut.getMethodMatcher().matches(called, target))) {
@@ -244,20 +244,20 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
                             && advisor.getPointcut().getMethodMatcher().matches(called, target))
                     .map(Advisor::getAdvice)
                     .toList();
-            if (others.stream().anyMatch(each -> AdviceChain.is(each, TRANSACTION)) && registerStep(method, declared)) {
+            if (others.stream().anyMatch(each -> AdviceChain.is(each, TRANSACTION)) && registerStep(method, annotationLookup)) {
                 return true;
             }
             boolean transactional = others.stream().anyMatch(PolicyAdvisor.this::beginsTransaction);
             boolean async = (Future.class.isAssignableFrom(method.getReturnType())
                             || method.getReturnType() == CompletionStage.class)
                     && others.stream().anyMatch(AsyncExecutionInterceptor.class::isInstance);
-            if (transactional && declared.isWoven() && SuspendFunction.isSuspend(method)) {
+            if (transactional && annotationLookup.isWoven() && SuspendFunction.isSuspend(method)) {
                 throw new IllegalStateException(target.getName() + "." + method.getName()
                         + " is a suspend function with policies and @Transactional, so all attempts"
                         + " would share one transaction; use a TransactionalOperator in its body, or move"
                         + " the policies to its caller");
             }
-            if ((transactional || async) && !declared.isWoven()) {
+            if ((transactional || async) && !annotationLookup.isWoven()) {
                 throw new IllegalStateException(target.getName() + "." + method.getName() + " is woven by AspectJ, so "
                         + (transactional
                                 ? "all its attempts would share one transaction; put the policies on the caller, or"

@@ -1,7 +1,7 @@
 package dev.reknit.spring.internal.advice;
 
 import dev.reknit.Workflow;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.store.Hooks;
 import java.lang.reflect.Method;
@@ -49,7 +49,7 @@ public final class StepTransactions implements Hooks.Around, BeanPostProcessor, 
 
     /** Returns whether this call of a step is part of a run, so that its proxy must not begin a transaction. */
     static boolean appliesTo(Method step) {
-        return Engines.inBody() || Declared.of(step).annotation(Workflow.class) != null;
+        return Engines.inBody() || AnnotationLookup.of(step).annotation(Workflow.class) != null;
     }
 
     @Override
@@ -101,9 +101,9 @@ public final class StepTransactions implements Hooks.Around, BeanPostProcessor, 
      * run.
      */
     private List<Object> withRollbackRules(Method method, List<Object> transactions) {
-        Declared declared = Declared.of(method);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         Object first = transactions.get(0);
-        return declared.isWoven() && declared.isGuarded()
+        return annotationLookup.isWoven() && annotationLookup.isGuarded()
                 ? List.of(
                         first,
                         new TransactionalAttempt(

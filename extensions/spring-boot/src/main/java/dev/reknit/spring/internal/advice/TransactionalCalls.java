@@ -4,7 +4,7 @@ import dev.reknit.Step;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
 import dev.reknit.Workflow;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.GuardedMethod;
@@ -137,7 +137,7 @@ final class TransactionalCalls implements ContainerTransactions {
         try {
             return Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
                     .anyMatch(each -> each.getDeclaringClass() != Object.class
-                            && Declared.of(each).isGuarded());
+                            && AnnotationLookup.of(each).isGuarded());
         } catch (RuntimeException | LinkageError missingOptionalType) {
             return true;
         }
@@ -177,26 +177,26 @@ final class TransactionalCalls implements ContainerTransactions {
         if (attribute == null) {
             return;
         }
-        Declared declared = Declared.of(method);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         int propagation = attribute.getPropagationBehavior();
-        if (!declared.isGuarded()
+        if (!annotationLookup.isGuarded()
                 || !(TransactionalAttempt.JOINING.contains(propagation) || BEGINNING.contains(propagation))) {
             return;
         }
-        boolean repeated = TransactionalAttempt.isRepeated(declared::annotation);
-        boolean own = perAttempt && declared.isWoven();
-        TimeoutMode mode = blockingMode(method, declared);
+        boolean repeated = TransactionalAttempt.isRepeated(annotationLookup::annotation);
+        boolean own = perAttempt && annotationLookup.isWoven();
+        TimeoutMode mode = blockingMode(method, annotationLookup);
         boolean begins =
-                own && (repeated || mode != null) && BEGINNING.contains(propagation) && canBegin(method, declared);
+                own && (repeated || mode != null) && BEGINNING.contains(propagation) && canBegin(method, annotationLookup);
         methods.putIfAbsent(
                 new MethodClassKey(method, type),
                 new Transactional(
                         advice, attribute, repeated, own, mode, begins ? new ProxiedMethod(method, false) : null));
     }
 
-    private static @Nullable TimeoutMode blockingMode(Method method, Declared declared) {
-        Timeout timeout = declared.annotation(Timeout.class);
-        if (timeout == null || !declared.isWoven()) {
+    private static @Nullable TimeoutMode blockingMode(Method method, AnnotationLookup annotationLookup) {
+        Timeout timeout = annotationLookup.annotation(Timeout.class);
+        if (timeout == null || !annotationLookup.isWoven()) {
             return null;
         }
         GuardedMethod guarded = GuardedInvocation.find(method.getDeclaringClass(), method);
@@ -207,12 +207,12 @@ final class TransactionalCalls implements ContainerTransactions {
      * Returns whether this class may begin a transaction for a method. Steps are excluded, because
      * {@link StepTransactions} begins their transactions.
      */
-    private static boolean canBegin(Method method, Declared declared) {
+    private static boolean canBegin(Method method, AnnotationLookup annotationLookup) {
         GuardedMethod guarded = GuardedInvocation.find(method.getDeclaringClass(), method);
         return guarded.hasBody()
                 && !SuspendFunction.isSuspend(method)
-                && declared.annotation(Step.class) == null
-                && declared.annotation(Workflow.class) == null;
+                && annotationLookup.annotation(Step.class) == null
+                && annotationLookup.annotation(Workflow.class) == null;
     }
 
     /** See {@link PolicyAdvisor#needsCallersThread}. */

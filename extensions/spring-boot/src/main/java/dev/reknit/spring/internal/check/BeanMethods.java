@@ -1,6 +1,6 @@
 package dev.reknit.spring.internal.check;
 
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.spring.internal.advice.GuardedInvocation;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
@@ -35,7 +35,7 @@ final class BeanMethods {
             try {
                 if (!each.isSynthetic()
                         && !each.getName().startsWith(GuardedMethod.BODY_PREFIX)
-                        && Declared.of(each, owner).hasPolicies()) {
+                        && AnnotationLookup.of(each, owner).hasPolicies()) {
                     action.accept(GuardedInvocation.find(owner, each));
                 }
             } catch (LinkageError | IllegalStateException | BeansException notYet) {

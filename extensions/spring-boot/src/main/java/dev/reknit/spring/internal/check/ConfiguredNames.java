@@ -4,12 +4,12 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Configured;
 import dev.reknit.LeaderOnly;
 import dev.reknit.Locked;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Key;
 import dev.reknit.runtime.config.Setting;
-import dev.reknit.runtime.config.Validity;
+import dev.reknit.runtime.config.SettingValidation;
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.StoreSettings;
@@ -116,7 +116,7 @@ public final class ConfiguredNames {
         String prefix = RuntimeKeys.canonical(Defaults.CONFIGS + name + "/");
         return settings.stream()
                         .anyMatch(each -> each.key().equals(Compatibility.KEY)
-                                && Validity.compatibility(each) != Compatibility.NONE)
+                                && SettingValidation.compatibility(each) != Compatibility.NONE)
                 && settings.stream()
                         .filter(each -> RuntimeKeys.canonical(each.key()).startsWith(prefix))
                         .map(each -> each.key().split("/", -1))
@@ -132,7 +132,7 @@ public final class ConfiguredNames {
                 .filter(each -> policy.isEmpty() || each.getSimpleName().equals(policy))
                 .flatMap(each -> ApplicationClasses.methods(type)
                         .<Annotation>flatMap(
-                                method -> Stream.ofNullable(Declared.of(method).annotation(each))))
+                                method -> Stream.ofNullable(AnnotationLookup.of(method).annotation(each))))
                 .flatMap(each -> Stream.ofNullable(AnnotationUtils.getValue(each, "name")))
                 .map(String::valueOf);
     }
@@ -163,7 +163,7 @@ public final class ConfiguredNames {
                         Stream.ofNullable(AnnotationUtils.findAnnotation(type, Configured.class)),
                         ApplicationClasses.methods(type)
                                 .flatMap(each ->
-                                        Stream.ofNullable(Declared.of(each).annotation(Configured.class))))
+                                        Stream.ofNullable(AnnotationLookup.of(each).annotation(Configured.class))))
                 .map(Configured::value);
     }
 }

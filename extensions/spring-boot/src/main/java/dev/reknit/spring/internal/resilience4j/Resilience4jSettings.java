@@ -3,7 +3,7 @@ package dev.reknit.spring.internal.resilience4j;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
-import dev.reknit.runtime.config.Validity;
+import dev.reknit.runtime.config.SettingValidation;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.Compatibility;
 import dev.reknit.runtime.time.SystemTime;
@@ -83,7 +83,7 @@ public final class Resilience4jSettings {
             imported.add(selected);
         }
         Resilience4jProperties properties = new Resilience4jProperties(context.getEnvironment(), "resilience4j");
-        if (Validity.compatibility(selected) != Compatibility.RESILIENCE4J) {
+        if (SettingValidation.compatibility(selected) != Compatibility.RESILIENCE4J) {
             if (ReplacedLibrary.find(loader) == null) {
                 properties.unread().stream()
                         .findFirst()
@@ -128,7 +128,7 @@ public final class Resilience4jSettings {
 
     /** Returns the library that an environment's settings select. */
     public static Compatibility compatibility(Environment environment, @Nullable ClassLoader loader) {
-        return Validity.compatibility(setting(environment, Compatibility.KEY, loader));
+        return SettingValidation.compatibility(setting(environment, Compatibility.KEY, loader));
     }
 
     private static @Nullable Setting setting(Environment environment, String key, @Nullable ClassLoader loader) {

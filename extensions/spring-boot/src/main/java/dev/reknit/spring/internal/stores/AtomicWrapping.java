@@ -71,8 +71,8 @@ public final class AtomicWrapping
             replacement = source;
         } else {
             wrapper = wrappers.containsKey(source) ? wrappers.get(source) : AtomicDataSource.of(source);
-            boolean isWrapped = source instanceof AtomicDataSource || PoolProxy.isInstance(source);
-            replacement = isWrapped ? source : PoolProxy.of(source, wrapper, beans.getBeanClassLoader());
+            boolean isWrapped = source instanceof AtomicDataSource || DataSourceProxy.isInstance(source);
+            replacement = isWrapped ? source : DataSourceProxy.of(source, wrapper, beans.getBeanClassLoader());
         }
         // A further bean around the primary pool must not make that pool secondary.
         if (isPrimary || !wrappers.containsValue(wrapper)) {

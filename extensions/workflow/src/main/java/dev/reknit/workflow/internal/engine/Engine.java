@@ -68,7 +68,7 @@ public final class Engine implements RunOwner {
     public final RunStore store;
     public final WorkflowSettings settings;
     /** The workflow versions that the application has passed to {@code Workflows.serve}, by {@code name#version}. */
-    public final Map<String, Served> served = new ConcurrentHashMap<>();
+    public final Map<String, ServedWorkflow> served = new ConcurrentHashMap<>();
 
     private final StepRepeats stepRepeats = new StepRepeats();
 
@@ -103,7 +103,7 @@ public final class Engine implements RunOwner {
     private final Map<CountDownLatch, UUID> watchers = new ConcurrentHashMap<>();
 
     /** The messages whose senders wait for a reply. */
-    final Set<Question> questions = ConcurrentHashMap.newKeySet();
+    final Set<PendingRequest> pendingRequests = ConcurrentHashMap.newKeySet();
 
     /**
      * Runs that this process owns without executing them, because the store failed. No process can claim such a run
@@ -126,7 +126,7 @@ public final class Engine implements RunOwner {
     private long lastPoll = System.nanoTime();
 
     // The last claim, until all its runs have started. Used only by the poller.
-    private Map<String, Served> claimedVersions = Map.of();
+    private Map<String, ServedWorkflow> claimedVersions = Map.of();
     private List<StoredRun> claimed = List.of();
     private int nextToStart;
 
@@ -179,7 +179,7 @@ public final class Engine implements RunOwner {
     }
 
     /** Adds a version of a workflow. All versions share their threads, and the newest sets the limit. */
-    public void add(Served version) {
+    public void add(ServedWorkflow version) {
         String workflow = version.operation.name();
         Workers pool = workers.computeIfAbsent(
                 workflow, any -> new Workers(task -> thread("worker", task), pollerWakeups::release, simulation));
@@ -229,9 +229,9 @@ public final class Engine implements RunOwner {
             checksOwnedRuns = false;
             releaseDropped();
         }
-        Map<Workers, Map<String, Served>> ready = claimingVersionsByPool();
+        Map<Workers, Map<String, ServedWorkflow>> ready = claimingVersionsByPool();
         boolean isPollDue = System.nanoTime() - lastPoll >= POLL_NANOS;
-        Map<String, Served> withoutBacklog = new HashMap<>();
+        Map<String, ServedWorkflow> withoutBacklog = new HashMap<>();
         ready.forEach((pool, versions) -> {
             int free = pool.free();
             if (free == 0) {
@@ -263,7 +263,7 @@ public final class Engine implements RunOwner {
         Set<UUID> known = new HashSet<>(attended.values());
         unreleased.keySet().forEach(each -> known.add(each.id()));
         for (StoredRun run : owned) {
-            Served version = served.get(run.workflow());
+            ServedWorkflow version = served.get(run.workflow());
             if (version != null && version.isClaiming() && !known.contains(run.id())) {
                 Halt crash = new Halt(run.state(), store.now(), RunReason.IN_STEP, null, null);
                 if (release(run, crash)) {
@@ -278,8 +278,8 @@ public final class Engine implements RunOwner {
      * Groups the versions that this process executes by the workers of their workflow, and then by
      * {@code name#version}.
      */
-    private Map<Workers, Map<String, Served>> claimingVersionsByPool() {
-        Map<Workers, Map<String, Served>> ready = new HashMap<>();
+    private Map<Workers, Map<String, ServedWorkflow>> claimingVersionsByPool() {
+        Map<Workers, Map<String, ServedWorkflow>> ready = new HashMap<>();
         served.forEach((version, each) -> {
             if (each.isClaiming()) {
                 ready.computeIfAbsent(workersOf(each), any -> new HashMap<>()).put(version, each);
@@ -288,7 +288,7 @@ public final class Engine implements RunOwner {
         return ready;
     }
 
-    private void claimAndStart(Map<String, Served> versions, int limit) {
+    private void claimAndStart(Map<String, ServedWorkflow> versions, int limit) {
         List<StoredRun> runs =
                 limit == 0 ? List.of() : store.claim(versions.keySet(), limit, /* oneSuspect= */ suspect.get() == null);
         claimedVersions = versions;
@@ -303,7 +303,7 @@ public final class Engine implements RunOwner {
     private void startClaimed() {
         for (; nextToStart < claimed.size(); nextToStart++) {
             StoredRun run = claimed.get(nextToStart);
-            Served workflow = Objects.requireNonNull(claimedVersions.get(run.workflow()));
+            ServedWorkflow workflow = Objects.requireNonNull(claimedVersions.get(run.workflow()));
             attended.put(run, run.id());
             workersOf(workflow).execute(tests.inBackground(prepareExecution(run, workflow)), () -> {
                 attended.remove(run);
@@ -315,12 +315,12 @@ public final class Engine implements RunOwner {
         nextToStart = 0;
     }
 
-    private Workers workersOf(Served workflow) {
+    private Workers workersOf(ServedWorkflow workflow) {
         return Objects.requireNonNull(workers.get(workflow.operation.name()));
     }
 
     /** Returns the task that executes a claimed run. If the run is a suspect, notes that before the next claim. */
-    private Runnable prepareExecution(StoredRun run, Served workflow) {
+    private Runnable prepareExecution(StoredRun run, ServedWorkflow workflow) {
         if (run.claims() > StoredRun.SUSPECT_CLAIMS) { // The run was already suspect before this claim.
             suspect.set(run);
         }
@@ -372,7 +372,7 @@ public final class Engine implements RunOwner {
     /** Wakes the receiver of a message, whether it waits on a thread of this process or has been released. */
     @Override
     public void messageSent(String workflow, String key) {
-        for (Served version : served.values()) {
+        for (ServedWorkflow version : served.values()) {
             if (version.operation.name().equals(workflow)) {
                 version.executions.stream()
                         .filter(each -> each.run.key().equals(key))
@@ -491,7 +491,7 @@ public final class Engine implements RunOwner {
     @Override
     public void replied(StoredRun run, byte[] payload) {
         boolean isAwaited = false;
-        for (Question each : questions) {
+        for (PendingRequest each : pendingRequests) {
             isAwaited |= each.offer(run, payload);
         }
         if (isAwaited) {
@@ -512,13 +512,13 @@ public final class Engine implements RunOwner {
     // ---- Draining at shutdown
 
     /** Stops serving some workflows, and waits for their steps in progress. */
-    public static void drain(List<Served> workflows) {
+    public static void drain(List<ServedWorkflow> workflows) {
         workflows.forEach(each -> each.closed = true);
         awaitShutdown(workflows, () -> workflows.stream().allMatch(each -> each.executions.isEmpty()));
         workflows.forEach(each -> each.engine.served.values().remove(each));
     }
 
-    private static void awaitShutdown(List<Served> workflows, BooleanSupplier done) {
+    private static void awaitShutdown(List<ServedWorkflow> workflows, BooleanSupplier done) {
         long began = System.nanoTime();
         workflows.forEach(each -> each.engine.drainSimulated(each, DRAIN_NANOS - (System.nanoTime() - began)));
         while (!done.getAsBoolean()
@@ -529,7 +529,7 @@ public final class Engine implements RunOwner {
     }
 
     /** Lets the steps in progress finish, which may wait for virtual time. */
-    private void drainSimulated(Served workflow, long nanos) {
+    private void drainSimulated(ServedWorkflow workflow, long nanos) {
         try {
             if (simulation != null && !workflow.executions.isEmpty()) {
                 boolean unused = simulation.await(nanos, workflow.executions::isEmpty);
@@ -599,7 +599,7 @@ public final class Engine implements RunOwner {
         tests.close();
         pollerWakeups.release();
         upkeepWakeups.release();
-        List<Served> all = List.copyOf(served.values());
+        List<ServedWorkflow> all = List.copyOf(served.values());
         all.forEach(each -> each.closed = true);
         awaitShutdown(
                 all,

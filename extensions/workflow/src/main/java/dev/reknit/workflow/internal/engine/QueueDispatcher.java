@@ -63,10 +63,10 @@ final class QueueDispatcher {
         store.inbox().takeArrivals().forEach(each -> pending.putIfAbsent(each, false));
         for (Address each : List.copyOf(pending.keySet())) {
             boolean wasReleased = Boolean.TRUE.equals(pending.remove(each));
-            List<Served> versions = engine.served.values().stream()
+            List<ServedWorkflow> versions = engine.served.values().stream()
                     .filter(version -> version.operation.name().equals(each.name()) && !version.isStopping())
                     .toList();
-            versions.forEach(Served::noteQueue);
+            versions.forEach(ServedWorkflow::noteQueue);
             versions.stream()
                     .max(Comparator.comparingInt(
                             version -> version.operation.workflow().version()))
@@ -75,7 +75,7 @@ final class QueueDispatcher {
     }
 
     /** Wakes the run of a key if it waits for a queued message, or starts one if the key has no unfinished run. */
-    void dispatch(Served workflow, Address to, boolean reportsUnread) {
+    void dispatch(ServedWorkflow workflow, Address to, boolean reportsUnread) {
         StoredRun holder = store.find(to.name(), to.key());
         if (holder != null && !holder.state().hasEnded()) {
             wakeIfAwaited(holder, to);
@@ -106,7 +106,7 @@ final class QueueDispatcher {
         }
     }
 
-    private void start(Served workflow, @Nullable StoredRun replaced, Message message) {
+    private void start(ServedWorkflow workflow, @Nullable StoredRun replaced, Message message) {
         QueuedStart call = QueuedStart.decode(message.payload());
         long now = Math.max(store.now(), message.sent()); // The sender's clock may be ahead.
         // This process owns the run within the commit, so that it can append the second record.

@@ -8,15 +8,15 @@ import java.util.List;
  * background only after {@code resume()}.
  */
 public final class Registration implements Workflows.Serving {
-    private final List<Served> workflows;
+    private final List<ServedWorkflow> workflows;
 
-    public Registration(List<Served> workflows) {
+    public Registration(List<ServedWorkflow> workflows) {
         this.workflows = workflows;
     }
 
     /** Lets the engine claim the runs of these workflows. */
     public void resume() {
-        for (Served each : workflows) {
+        for (ServedWorkflow each : workflows) {
             each.resume();
             each.engine.wake(each.operation.name());
         }

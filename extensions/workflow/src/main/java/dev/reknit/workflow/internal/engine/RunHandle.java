@@ -20,7 +20,7 @@ import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.RunEnding;
 import dev.reknit.workflow.internal.execution.RunOwner;
 import dev.reknit.workflow.internal.execution.TestSupport;
-import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RunViews;
@@ -56,7 +56,7 @@ public final class RunHandle implements WorkflowRun {
     private final Engine engine;
 
     /** Null if this process does not serve the workflow. */
-    private final @Nullable Served served;
+    private final @Nullable ServedWorkflow served;
 
     /** The row as it was when this handle was created. It identifies the run; {@link #current} has the state. */
     private final StoredRun run;
@@ -64,7 +64,7 @@ public final class RunHandle implements WorkflowRun {
     /** The outcome, if the call that began the run has also executed it; otherwise null. */
     private final Execution.@Nullable Outcome known;
 
-    public RunHandle(Served served, StoredRun run, Execution.@Nullable Outcome known) {
+    public RunHandle(ServedWorkflow served, StoredRun run, Execution.@Nullable Outcome known) {
         this(served.engine, served, run, known);
     }
 
@@ -72,7 +72,7 @@ public final class RunHandle implements WorkflowRun {
         this(engine, engine.served.get(run.workflow()), run, null);
     }
 
-    private RunHandle(Engine engine, @Nullable Served served, StoredRun run, Execution.@Nullable Outcome known) {
+    private RunHandle(Engine engine, @Nullable ServedWorkflow served, StoredRun run, Execution.@Nullable Outcome known) {
         this.engine = engine;
         this.served = served;
         this.run = run;
@@ -114,7 +114,7 @@ public final class RunHandle implements WorkflowRun {
         StoredRun current = current();
         List<StoredRecord> history = store.history(current);
         boolean hasExpired = history.isEmpty() && current.state().hasEnded();
-        return Published.read(run, hasExpired ? rememberedEnd().published() : history, type, values);
+        return PublishRecords.read(run, hasExpired ? rememberedEnd().published() : history, type, values);
     }
 
     private Values valuesOf(Class<?> type) {
@@ -218,7 +218,7 @@ public final class RunHandle implements WorkflowRun {
             throw new RefusedCallException("WorkflowRun.ask is called in the body of a workflow, a transaction or a"
                     + " checkpointed call, which cannot wait. Call it outside, or in a step that is not atomic");
         }
-        Served receiver = engine.served.values().stream()
+        ServedWorkflow receiver = engine.served.values().stream()
                 .filter(each -> each.operation.name().equals(name()))
                 .findAny()
                 .orElseThrow(() ->
@@ -226,7 +226,7 @@ public final class RunHandle implements WorkflowRun {
         RunOwner.Wait wait = Workers.beginWait();
         try (wait) {
             while (true) {
-                byte[] reply = new Question(engine, this, current(), name, id)
+                byte[] reply = new PendingRequest(engine, this, current(), name, id)
                         .ask(() -> receiver.send(key(), name, payload, id) == Delivery.ACCEPTED, timeout);
                 if (reply != null) {
                     return Optional.of((T) decodeReply(name, reply, GuardedMethod.boxed(type), values));
@@ -294,7 +294,7 @@ public final class RunHandle implements WorkflowRun {
                     throw gaveUp();
                 }
                 // Without a version to execute, this thread only waits.
-                Served version = executes ? engine.served.get(current.workflow()) : null;
+                ServedWorkflow version = executes ? engine.served.get(current.workflow()) : null;
                 long dueInMillis = current.due() - store.now();
                 engine.attended.put(executionEnded, current.id());
                 StoredRun claimed = version != null && dueInMillis <= 0 ? store.claim(name(), key()) : null;
@@ -408,7 +408,7 @@ public final class RunHandle implements WorkflowRun {
                 .findAny()
                 .orElseGet(() -> rememberedEnd().last());
         // The run may have continued in another version.
-        Served version = engine.served.getOrDefault(ended.workflow(), served);
+        ServedWorkflow version = engine.served.getOrDefault(ended.workflow(), served);
         if (version == null) {
             throw new WorkflowException(
                     "The outcome of the run " + key() + " cannot be read, because " + run.workflow()

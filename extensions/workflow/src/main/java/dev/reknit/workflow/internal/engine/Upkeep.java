@@ -140,7 +140,7 @@ final class Upkeep {
         publishSlowSteps(now);
         boolean startupJustEnded = starting.get() && now >= startupEnd;
         // Newly served code may fix blocked runs, so they are replayed at once, whether or not they are due.
-        List<Served> newlyServed = engine.served.values().stream()
+        List<ServedWorkflow> newlyServed = engine.served.values().stream()
                 .filter(each -> each.isClaiming() && !each.hasReplayedBlocked)
                 .toList();
         boolean isUrgent = startupJustEnded || !newlyServed.isEmpty();
@@ -178,11 +178,11 @@ final class Upkeep {
         }
     }
 
-    private void countAndCheckRuns(long now, boolean startupJustEnded, List<Served> newlyServed) {
+    private void countAndCheckRuns(long now, boolean startupJustEnded, List<ServedWorkflow> newlyServed) {
         List<Count> counts = monitoring.refresh();
         for (Count each : counts) {
             // Each count covers the runs of one workflow version in one state.
-            Served version = engine.served.get(each.name() + "#" + each.version());
+            ServedWorkflow version = engine.served.get(each.name() + "#" + each.version());
             if (version == null) {
                 checkUnserved(each, counts, startupJustEnded);
             } else if (each.state() == RunState.BLOCKED && version.isClaiming() && !store.isPaused()) {

@@ -20,7 +20,7 @@ final class BlockNotice {
 
     /** Returns the reason to store. It omits the message of the cause if that may hold application data. */
     static String reason(String problem, @Nullable Throwable cause) {
-        String detail = Bugs.chain(cause)
+        String detail = BugClassifier.chain(cause)
                 .filter(Values.Loss.class::isInstance)
                 .map(each -> ": " + each.getMessage())
                 .findFirst()

@@ -49,7 +49,7 @@ final class ChildExceptions {
     /** Returns the child that has thrown an exception or one of its causes; null if no child has. */
     @Nullable
     Child<?> childThatThrew(@Nullable Throwable failure) {
-        return Bugs.chain(failure)
+        return BugClassifier.chain(failure)
                 .map(thrown::get)
                 .filter(Objects::nonNull)
                 .findFirst()

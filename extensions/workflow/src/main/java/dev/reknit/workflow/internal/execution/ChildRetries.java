@@ -94,7 +94,7 @@ final class ChildRetries {
 
     /** Returns false if the parent has to fail instead. If the child is the obstacle, publishes the reason. */
     private static boolean checkRetryable(Execution execution, Throwable failure, Child<?> failed) {
-        if (!execution.bugs.isBug(failure) && execution.needsCompensation()) {
+        if (!execution.bugClassifier.isBug(failure) && execution.needsCompensation()) {
             return false; // The code has changed, so that this failure now compensates the run.
         }
         StoredRun run = execution.run;

@@ -8,7 +8,7 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ParentLink;
-import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.Replies;
@@ -67,7 +67,7 @@ public final class Continuation {
     }
 
     private static boolean isCarriedOverValue(StoredRecord record) {
-        return Published.is(record) && record.position() == 0;
+        return PublishRecords.is(record) && record.position() == 0;
     }
 
     /** Returns the record that has the current arguments, in the format of a start record. */
@@ -162,7 +162,7 @@ public final class Continuation {
                 /* attempt= */ count,
                 /* error= */ "",
                 next.payload.array());
-        StoredRecord published = Published.carriedOver(records, keptRecords + 1);
+        StoredRecord published = PublishRecords.carriedOver(records, keptRecords + 1);
         Set<UUID> retired = execution.accessStore(this::obsoleteMessages);
         int index = records.size(); // For the test hooks, this commit is the next record of the old history.
         // The stored reason tells the next owner that no step has begun, so that Workflows.patched may return true.

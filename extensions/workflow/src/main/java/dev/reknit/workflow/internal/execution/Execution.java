@@ -11,7 +11,7 @@ import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.CommitFailures;
@@ -86,7 +86,7 @@ public final class Execution {
 
     public final Waits waits;
     public final Patches patches;
-    public final Bugs bugs;
+    public final BugClassifier bugClassifier;
     public final TestSupport.Mocks mocks;
     public final ChildRuns children = new ChildRuns(this);
     final ChildExceptions childExceptions = new ChildExceptions(this);
@@ -167,7 +167,7 @@ public final class Execution {
         cancelled = run.cancelled();
         waits = new Waits(this, workflow);
         patches = new Patches(this, served.patchMark);
-        bugs = new Bugs(this, workflow);
+        bugClassifier = new BugClassifier(this, workflow);
         mocks = served.mocks.apply(this);
         ending = new RunEnding(this);
     }
@@ -225,7 +225,7 @@ public final class Execution {
     /** If an operator has retried the step that blocked the run, appends the record that makes replays skip it. */
     private void recordRetryOfBlockingStep() {
         StoredRecord block = history.lastBlock();
-        if (block != null && block.position() != Bugs.NO_STEP && isRetried() && !cancelled) {
+        if (block != null && block.position() != BugClassifier.NO_STEP && isRetried() && !cancelled) {
             history = history.followedBy(append(record(block.position(), Kind.RETRY, "", EMPTY)));
             continuation.consumePreamble(history);
         }
@@ -333,7 +333,7 @@ public final class Execution {
 
     /** Lets the body continue after a step. {@code failure} is the exception that the step threw, or null. */
     void continueAfterStep(StoredRecord outcome, @Nullable Throwable failure) {
-        bugs.delivered(outcome, failure);
+        bugClassifier.delivered(outcome, failure);
         // If StepOrder has moved the step, the body sees the time that followed the step whose place it has taken.
         clock().enterAfterStep(history.placeOf(position), outcome.time());
     }
@@ -416,7 +416,7 @@ public final class Execution {
 
     /**
      * Like {@link #nextPosition()}, for a patch or a published value. These neither act nor wait, so a wait that has
-     * just timed out still counts as the body's latest call, which {@link Bugs} asks about if the body fails.
+     * just timed out still counts as the body's latest call, which {@link BugClassifier} asks about if the body fails.
      */
     int nextPositionKeepingTimeout() {
         int before = position;
@@ -449,16 +449,16 @@ public final class Execution {
      */
     public void publish(Object value) {
         int at = nextPositionKeepingTimeout();
-        StoredRecord record = replay(at, Published.NAME, null);
+        StoredRecord record = replay(at, PublishRecords.NAME, null);
         if (record == null) {
             byte[] payload;
             try {
-                payload = Published.encode(workflow.valuesOf(value.getClass()), value);
+                payload = PublishRecords.encode(workflow.valuesOf(value.getClass()), value);
             } catch (RuntimeException unsaveable) {
                 throw blockAsMisfit(
-                        "its " + Published.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
+                        "its " + PublishRecords.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
             }
-            record = append(record(at, Kind.PATCH, Published.NAME, payload));
+            record = append(record(at, Kind.PATCH, PublishRecords.NAME, payload));
         } else if (record.kind() == Kind.CANCEL) {
             throw cancel();
         }

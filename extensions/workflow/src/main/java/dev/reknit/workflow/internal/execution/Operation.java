@@ -9,7 +9,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.RunTracing;
 import dev.reknit.runtime.config.Durations;
@@ -62,16 +62,16 @@ public final class Operation {
     private final Map<Class<?>, Values> encodingsByType = new ConcurrentHashMap<>();
 
     private Operation(Method method) {
-        Declared declared = Declared.of(method);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         this.method = method;
         label = method.getDeclaringClass().getSimpleName() + "." + method.getName();
-        workflow = declared.annotation(Workflow.class);
-        step = declared.annotation(Step.class);
-        atomic = declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null;
-        Retry retry = declared.annotation(Retry.class);
+        workflow = annotationLookup.annotation(Workflow.class);
+        step = annotationLookup.annotation(Step.class);
+        atomic = annotationLookup.annotation(Atomic.class) != null || annotationLookup.annotation(Journaled.class) != null;
+        Retry retry = annotationLookup.annotation(Retry.class);
         if (atomic
                 && method.getReturnType() != void.class
-                && ((retry != null && !retry.on().isEmpty()) || declared.annotation(Classify.class) != null)) {
+                && ((retry != null && !retry.on().isEmpty()) || annotationLookup.annotation(Classify.class) != null)) {
             throw new RefusedCallException(method
                     + " commits its result, so Retry.on or @Classify cannot reject it. Throw an exception instead");
         }
@@ -80,7 +80,7 @@ public final class Operation {
                 .findFirst()
                 .orElse(-1);
         undo = step == null || step.undo().isEmpty() ? null : Overrides.findUndo(method, step.undo());
-        if (atomic && undo != null && declared.annotation(Fallback.class) != null) {
+        if (atomic && undo != null && annotationLookup.annotation(Fallback.class) != null) {
             throw new RefusedCallException(method + " would be undone after a rollback that its @Fallback hides."
                     + " Catch the exception in the workflow instead");
         }

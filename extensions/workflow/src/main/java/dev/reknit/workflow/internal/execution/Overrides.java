@@ -2,7 +2,7 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.Step;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.GeneratedClasses;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -29,7 +29,7 @@ public final class Overrides {
     /** Refuses a class that replaces an inherited step by a plain method, which each replay would repeat. */
     public static void check(Class<?> type) {
         for (Method each : methods(type).toList()) {
-            Step step = Declared.of(each).annotation(Step.class);
+            Step step = AnnotationLookup.of(each).annotation(Step.class);
             if (step != null) {
                 resolve(each, type);
                 declaredUndo(each, step.undo()).ifPresent(undo -> resolve(undo, type));
@@ -40,7 +40,7 @@ public final class Overrides {
     /** Returns the method that a call of a step reaches in a class. Refuses an override that is not a step. */
     static Method resolve(Method step, Class<?> type) {
         Method target = TARGETS.get(type).computeIfAbsent(step, any -> target(step, type));
-        if (!target.equals(step) && !(isStep(target) && Declared.of(target).isWoven())) {
+        if (!target.equals(step) && !(isStep(target) && AnnotationLookup.of(target).isWoven())) {
             throw new RefusedCallException(target + " overrides a step or undo method, but is not woven as a @Step,"
                     + " so it would not be recorded. Weave its class with Reknit's build plugin or agent");
         }
@@ -90,7 +90,7 @@ public final class Overrides {
                                 .getPackageName()
                                 .equals(inherited.getDeclaringClass().getPackageName()))
                 && (Arrays.equals(method.getParameterTypes(), inherited.getParameterTypes())
-                        || Declared.parameters(method, type).equals(Declared.parameters(inherited, type)));
+                        || AnnotationLookup.parameters(method, type).equals(AnnotationLookup.parameters(inherited, type)));
     }
 
     private static Method moreSpecific(Method first, Method later) {
@@ -119,6 +119,6 @@ public final class Overrides {
     }
 
     private static boolean isStep(Method method) {
-        return Declared.of(method).annotation(Step.class) != null;
+        return AnnotationLookup.of(method).annotation(Step.class) != null;
     }
 }

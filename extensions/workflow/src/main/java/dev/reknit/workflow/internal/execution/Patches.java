@@ -80,7 +80,7 @@ public final class Patches {
      * steps. This can only add to what the constructor has inferred.
      */
     void inferFromLastRecord(StoredRecord last) {
-        boolean isBlockWithoutFailedStep = last.kind() == Kind.BLOCK && last.position() == Bugs.NO_STEP;
+        boolean isBlockWithoutFailedStep = last.kind() == Kind.BLOCK && last.position() == BugClassifier.NO_STEP;
         if (isBlockWithoutFailedStep) {
             // The reason of a blocked run is a sentence for the operator, so the record has the flag. It is outdated if
             // a later owner has released the run within a step.

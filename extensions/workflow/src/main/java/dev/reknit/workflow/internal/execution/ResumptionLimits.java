@@ -27,7 +27,7 @@ final class ResumptionLimits {
                 Execution replay = new Execution(execution.served, run, execution.background)
                         .verify(execution.records())
                         .execution();
-                execution.bugs.noteUnfinished(replay.bugs.unfinished());
+                execution.bugClassifier.noteUnfinished(replay.bugClassifier.unfinished());
             }
             throw execution.block("its process ended " + MAX_CLAIMS + " times without progress", null);
         }

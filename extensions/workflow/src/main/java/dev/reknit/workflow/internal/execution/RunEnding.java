@@ -114,7 +114,7 @@ public final class RunEnding {
         // then begun to compensate the run, or the code does not fit.
         if (execution.history().isOver()) {
             ChildRetries.recordIfRequested(execution, failure, execution.clock());
-            execution.bugs.blockIfBug(failure, hasTimedOut);
+            execution.bugClassifier.blockIfBug(failure, hasTimedOut);
         }
     }
 
@@ -186,7 +186,7 @@ public final class RunEnding {
         }
 
         StoredRecord last = execution.record(
-                WHOLE_RUN, Kind.END, execution.bugs.origin(failure), /* attempt= */ 0, failure, payload);
+                WHOLE_RUN, Kind.END, execution.bugClassifier.origin(failure), /* attempt= */ 0, failure, payload);
         ParentLink parent = ParentLink.in(execution.history().records());
         long keep = retention(state);
         execution.beforeWrite(last.index());
@@ -273,8 +273,8 @@ public final class RunEnding {
         StoredRecord block = execution.history().lastBlock();
         return block != null
                 && (block.attempt() != execution.patches.attemptOfBlockRecord()
-                        || block.position() != execution.bugs.blockingStep()
-                        || !Objects.equals(BlockedStep.describedIn(block), execution.bugs.blockedCall()));
+                        || block.position() != execution.bugClassifier.blockingStep()
+                        || !Objects.equals(BlockedStep.describedIn(block), execution.bugClassifier.blockedCall()));
     }
 
     /**
@@ -288,9 +288,9 @@ public final class RunEnding {
         }
         Throwable cause = stop.getCause();
         byte[] report = cause == null ? Execution.EMPTY : encodeReport(cause);
-        BlockedStep call = execution.bugs.blockedCall();
+        BlockedStep call = execution.bugClassifier.blockedCall();
         StoredRecord record = execution.record(
-                execution.bugs.blockingStep(),
+                execution.bugClassifier.blockingStep(),
                 Kind.BLOCK,
                 stop.reason,
                 execution.patches.attemptOfBlockRecord(),

@@ -218,7 +218,7 @@ public final class StepCall implements DurableAttempts {
             repeatChanges(outcomeBeforeRetry);
             return false;
         }
-        execution.bugs.noteUnfinished(this);
+        execution.bugClassifier.noteUnfinished(this);
         if (begun != null) {
             blockUnlessDecided(begun);
         }
@@ -297,7 +297,7 @@ public final class StepCall implements DurableAttempts {
 
     private boolean isBug(StoredRecord record) {
         return record.kind() == Kind.FAILURE
-                && execution.bugs.isRepeatedByRetry(position, (Throwable) Objects.requireNonNull(decode(record)));
+                && execution.bugClassifier.isRepeatedByRetry(position, (Throwable) Objects.requireNonNull(decode(record)));
     }
 
     private void countFailedAttempt(StoredRecord attempt) {
@@ -334,7 +334,7 @@ public final class StepCall implements DurableAttempts {
     }
 
     private Halt cancel(StoredRecord record) {
-        execution.bugs.noteUnfinished(null);
+        execution.bugClassifier.noteUnfinished(null);
         if (record.attempt() > 0) { // In a CANCEL record, this means that the step may have had an effect.
             registerUndo(/* hasReturned= */ false, null);
         }
@@ -641,7 +641,7 @@ public final class StepCall implements DurableAttempts {
             registerUndo(/* hasReturned= */ true, null);
             // Each replay blocks the run here again, so a cancellation has to take effect before that.
             execution.haltIfCancelled();
-            execution.bugs.noteUnfinished(this);
+            execution.bugClassifier.noteUnfinished(this);
             throw blockAsUnsaved(value);
         }
         if (record.kind() == Kind.FAILURE) {
@@ -649,7 +649,7 @@ public final class StepCall implements DurableAttempts {
                 registerUndo(/* hasReturned= */ false, null);
             }
             Throwable failure = (Throwable) Objects.requireNonNull(value);
-            execution.bugs.noteFailed(describe());
+            execution.bugClassifier.noteFailed(describe());
             execution.continueAfterStep(record, failure);
             throw failure;
         }

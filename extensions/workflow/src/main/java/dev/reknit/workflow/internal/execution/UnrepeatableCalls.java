@@ -37,7 +37,7 @@ final class UnrepeatableCalls implements Consumer<Method> {
             }
             // The policies of a call within the step may have moved to another thread.
             StepCall current = StepCall.current(execution);
-            StepCall step = current != null ? current : execution.bugs.unfinished();
+            StepCall step = current != null ? current : execution.bugClassifier.unfinished();
             if (step != null && step.needsBeginRecord()) {
                 outsideOfTransaction(() -> step.recordBegin(name));
             }

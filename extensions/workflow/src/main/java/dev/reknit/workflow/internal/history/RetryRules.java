@@ -44,7 +44,7 @@ public final class RetryRules {
     public static int finalFailure(List<StoredRecord> records) {
         for (int i = records.size() - 1; i >= 0; i--) {
             Kind kind = records.get(i).kind();
-            if (kind != Kind.CLOCK && kind != Kind.BLOCK && !Published.is(records.get(i))) {
+            if (kind != Kind.CLOCK && kind != Kind.BLOCK && !PublishRecords.is(records.get(i))) {
                 return kind == Kind.FAILURE || kind == Kind.TIMEOUT ? i : -1;
             }
         }

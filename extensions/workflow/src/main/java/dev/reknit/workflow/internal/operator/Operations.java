@@ -9,7 +9,7 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.ParentLink;
-import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.history.UnreadMessages;
@@ -101,7 +101,7 @@ public final class Operations implements WorkflowsMXBean {
     public static @Nullable String published(Report report) {
         return report.records().stream()
                 .filter(each -> each.entry().kind().equals(Kind.PATCH.name())
-                        && each.entry().name().equals(Published.NAME))
+                        && each.entry().name().equals(PublishRecords.NAME))
                 .map(Detail::message)
                 .reduce(null, (earlier, later) -> later);
     }

@@ -16,7 +16,7 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ChildFailure;
-import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.FailureReport;
@@ -66,8 +66,8 @@ public final class RunViews {
 
     /** Describes a record with the text in its payload: a published value, the awaited children, or an exception. */
     public static Detail detail(StoredRecord record) {
-        if (Published.is(record)) {
-            return new Detail(of(record), record.payload().length == 0 ? ENCRYPTED : Published.text(record), "");
+        if (PublishRecords.is(record)) {
+            return new Detail(of(record), record.payload().length == 0 ? ENCRYPTED : PublishRecords.text(record), "");
         }
         if (record.kind() == Kind.AWAIT) {
             return new Detail(of(record), WaitRecords.awaitedIn(record), "");

@@ -3,7 +3,7 @@ package dev.reknit.workflow.internal.testing;
 import dev.reknit.Atomic;
 import dev.reknit.Journaled;
 import dev.reknit.Step;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Execution.Outcome;
@@ -106,8 +106,8 @@ public final class MockedSteps implements TestSupport.Mocks {
 
     /** Answers a call on a stand-in by an earlier outcome or the stub, and registers the step's compensation. */
     private @Nullable Object answer(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
-        Declared declared = Declared.of(method);
-        Step step = declared.annotation(Step.class);
+        AnnotationLookup annotationLookup = AnnotationLookup.of(method);
+        Step step = annotationLookup.annotation(Step.class);
         if (step == null) {
             return MockitoAccess.call(mock, method, arguments);
         }
@@ -125,7 +125,7 @@ public final class MockedSteps implements TestSupport.Mocks {
         noteIfUnreplayed(step, method);
         // Like a real step, a failed one needs no compensation if its changes would have been rolled back.
         boolean isRolledBack = outcome.failure() != null
-                && (declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null);
+                && (annotationLookup.annotation(Atomic.class) != null || annotationLookup.annotation(Journaled.class) != null);
         if (!step.undo().isEmpty() && !isRolledBack) {
             registerUndo(mock, Overrides.findUndo(method, step.undo()), arguments, outcome);
         }

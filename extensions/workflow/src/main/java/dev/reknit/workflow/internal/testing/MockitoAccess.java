@@ -1,7 +1,7 @@
 package dev.reknit.workflow.internal.testing;
 
 import dev.reknit.Step;
-import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.workflow.internal.execution.Overrides;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -90,7 +90,7 @@ final class MockitoAccess {
     }
 
     private static boolean isFinalStep(Method method) {
-        return Modifier.isFinal(method.getModifiers()) && Declared.of(method).annotation(Step.class) != null;
+        return Modifier.isFinal(method.getModifiers()) && AnnotationLookup.of(method).annotation(Step.class) != null;
     }
 
     /** Implements Mockito's own {@code Answer}, whose only argument is the invocation. */

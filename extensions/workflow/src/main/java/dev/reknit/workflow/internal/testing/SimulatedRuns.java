@@ -6,7 +6,7 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.TestSupport.Ended;
-import dev.reknit.workflow.internal.history.Published;
+import dev.reknit.workflow.internal.history.PublishRecords;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -80,7 +80,7 @@ final class SimulatedRuns implements Simulation.Source {
                 reason);
         ended.put(
                 run.id(),
-                new Ended(row, last, Published.latest(history).stream().toList()));
+                new Ended(row, last, PublishRecords.latest(history).stream().toList()));
     }
 
     /** Returns a run that has ended in this process and has expired since; null for any other run. */

@@ -11,7 +11,7 @@ import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.codecs.JdkCodecs;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import java.io.ByteArrayOutputStream;
 import java.io.StringWriter;
@@ -249,13 +249,13 @@ final class ArgumentParts {
         var codec = type.isArray()
                 ? JdkCodecs.array(type)
                 : Objects.requireNonNull(TypeRules.find(type)).codec();
-        Saved<?, ?> saved = codec == null ? null : Saved.read(codec, object, /* isPart= */ false);
+        SavedContents<?, ?> saved = codec == null ? null : SavedContents.read(codec, object, /* isPart= */ false);
         if (codec != null && saved != null) {
             long hash = Fingerprint.of(one(object)).value();
             Consumer<@Nullable Object[]> write = all -> {
                 Object copy = Objects.requireNonNull(all[0]);
-                Saved<?, ?> next = saved.with(Objects.requireNonNull(
-                        Objects.requireNonNull(Saved.read(codec, copy, true)).contents()));
+                SavedContents<?, ?> next = saved.with(Objects.requireNonNull(
+                        Objects.requireNonNull(SavedContents.read(codec, copy, true)).contents()));
                 next.write();
                 if (copy == object || next.failure() != null) {
                     throw new IllegalStateException("a " + object.getClass().getName() + " cannot be restored");

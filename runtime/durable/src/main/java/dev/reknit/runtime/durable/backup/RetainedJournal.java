@@ -8,7 +8,7 @@ import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreSettings;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.io.IOException;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class RetainedJournal {
             }
         };
         return StoreLayout.checkBounds(store).isEmpty()
-                && !Verification.of(rest, keys).isDamaged()
+                && !StoreVerification.of(rest, keys).isDamaged()
                 && new DurableCopyAudit().missingFiles(rest, keys).isEmpty();
     }
 }

@@ -25,9 +25,9 @@ import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFiles;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.UnfinishedRestore;
-import dev.reknit.runtime.store.Verification;
 import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.JournalCopy;
 import dev.reknit.runtime.store.internal.StagedFolder;
@@ -256,7 +256,7 @@ public final class StoreRestore {
     private void refuseDamaged(Backup backup, Folder files) throws IOException {
         boolean isReadable = keys != null || !StoreFiles.isEncrypted(files);
         if (backup.hasDamagedStore()
-                || Verification.of(files).isDamaged()
+                || StoreVerification.of(files).isDamaged()
                 || (isReadable
                         && !new DurableCopyAudit().missingFiles(files, keys).isEmpty())) {
             throw new StoreException(
@@ -376,7 +376,7 @@ public final class StoreRestore {
         try {
             // The target is the store that was backed up, so it has the id of the source already.
             finish(write(archive, timeline, files, staged), history, /* copyId= */ null);
-            Verification.of(staged, keys).flaws().stream().findFirst().ifPresent(each -> {
+            StoreVerification.of(staged, keys).flaws().stream().findFirst().ifPresent(each -> {
                 throw new StoreCorruptException(target.toString(), each);
             });
         } catch (IOException | RuntimeException e) {

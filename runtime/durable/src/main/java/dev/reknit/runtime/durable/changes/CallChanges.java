@@ -3,9 +3,9 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.journal.commands.JournalGate.JournaledCall;
 import dev.reknit.runtime.state.ChangedObjects;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -200,7 +200,7 @@ public final class CallChanges implements ChangedObjects {
         if (isComparedByCalls(array) || !table.outdate(array)) {
             changed(array);
         } else {
-            table.keeper().notifyOthers(array);
+            table.changeTracker().notifyOthers(array);
             pending.changed().changedElement(array, index);
             foundChange = true;
             refreshIfWatchedArgument(array);
@@ -226,7 +226,7 @@ public final class CallChanges implements ChangedObjects {
     }
 
     @Override
-    public void copied(Several all) {
+    public void copied(UndoGroup all) {
         all.forEach(this::copied);
         // These objects are the arguments of a journaled call, which the caller may change later.
         if (all instanceof JournaledCall) {
@@ -276,7 +276,7 @@ public final class CallChanges implements ChangedObjects {
     /** Sets {@link #metForeign} if an object may belong to another durable object. */
     private void noteIfForeign(Object object) {
         if (object instanceof Marked marked) {
-            metForeign |= marked.reknit$mark() != 0 && !table.keeper().keeps(marked);
+            metForeign |= marked.reknit$mark() != 0 && !table.changeTracker().keeps(marked);
         } else {
             // Without a mark, it can have another owner only if some state has registered itself as one.
             metForeign |= StateParts.isAnyOwned() && !table.isKnown(object);
@@ -299,11 +299,11 @@ public final class CallChanges implements ChangedObjects {
      */
     private boolean isOurs(Object object) {
         noteIfForeign(object);
-        table.keeper().notifyOthers(object);
-        if (!(object instanceof Marked marked) || table.keeper().keeps(marked)) {
+        table.changeTracker().notifyOthers(object);
+        if (!(object instanceof Marked marked) || table.changeTracker().keeps(marked)) {
             return true;
         }
-        if (Keeper.isShared(marked)) {
+        if (ChangeTracker.isShared(marked)) {
             if (table.isKnown(marked)) {
                 // Either the part has returned to this state, or the call has changed it while another object owns it.
                 pending.outsideWrites().addShared(marked);
@@ -315,7 +315,7 @@ public final class CallChanges implements ChangedObjects {
         // object counts here only if this table has numbered it too.
         boolean isWatched = marked.reknit$mark() < 0;
         if (isWatched) {
-            Keeper.written(marked);
+            ChangeTracker.written(marked);
         }
         return !isWatched || table.isKnown(marked);
     }

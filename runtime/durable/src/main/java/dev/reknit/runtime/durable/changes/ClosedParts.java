@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.encoding.write.NumberSet;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * distinguish the two. Immutable.
  */
 public final class ClosedParts {
-    private final Keeper keeper;
+    private final ChangeTracker tracker;
     private final NumberSet numbers = new NumberSet();
     private boolean hasUnnumbered;
     private boolean isIncomplete;
@@ -26,9 +26,9 @@ public final class ClosedParts {
      * Sets a flag in the mark of each part that the state still contains, before its keeper stops tracking it. A later
      * write to a flagged part is reported as lost.
      */
-    public static void mark(Object self, Keeper keeper) {
-        if (!new ClosedParts(self, keeper).isIncomplete) {
-            keeper.endFinalState(); // From now on, writes to parts without the flag are ignored.
+    public static void mark(Object self, ChangeTracker tracker) {
+        if (!new ClosedParts(self, tracker).isIncomplete) {
+            tracker.endFinalState(); // From now on, writes to parts without the flag are ignored.
         }
     }
 
@@ -36,31 +36,31 @@ public final class ClosedParts {
      * Retires a keeper, and runs a task that reloads its state. Only then flags the parts that the new state has not
      * taken over, since a concurrent write to any other part is not lost.
      */
-    public static void refill(Object self, Keeper keeper, Runnable reload) {
+    public static void refill(Object self, ChangeTracker tracker, Runnable reload) {
         List<Marked> parts = new ArrayList<>();
-        if (!new ClosedParts(self, keeper, parts::add).isIncomplete) {
-            keeper.endFinalState();
+        if (!new ClosedParts(self, tracker, parts::add).isIncomplete) {
+            tracker.endFinalState();
         }
         try {
-            keeper.retireAndRefill(reload);
+            tracker.retireAndRefill(reload);
         } finally {
-            parts.forEach(keeper::noteInFinalState);
+            parts.forEach(tracker::noteInFinalState);
         }
     }
 
     /** Searches the state, and flags its parts. Needs no lock, since it uses a read-only table of its own. */
-    ClosedParts(Object self, Keeper keeper) {
-        this(self, keeper, keeper::noteInFinalState);
+    ClosedParts(Object self, ChangeTracker tracker) {
+        this(self, tracker, tracker::noteInFinalState);
     }
 
-    private ClosedParts(Object self, Keeper keeper, Consumer<Marked> found) {
-        this.keeper = keeper;
+    private ClosedParts(Object self, ChangeTracker tracker, Consumer<Marked> found) {
+        this.tracker = tracker;
         UndoLog paused = UndoLog.pause();
         try {
             GraphWalk walk = new GraphWalk(ObjectTable.lookingOn(), self);
             while (!walk.isDone()) {
-                if (walk.next() instanceof Marked part && keeper.keeps(part)) {
-                    add(keeper.number(part));
+                if (walk.next() instanceof Marked part && tracker.keeps(part)) {
+                    add(tracker.number(part));
                     found.accept(part);
                 }
                 boolean unused = walk.read(); // Advances, and queues the objects that this one refers to.
@@ -83,7 +83,7 @@ public final class ClosedParts {
 
     /** Returns false if an object is known to have left the state. */
     boolean mayHave(Marked part) {
-        long number = keeper.number(part);
+        long number = tracker.number(part);
         return isIncomplete || (number == 0 ? hasUnnumbered : numbers.has(number));
     }
 }

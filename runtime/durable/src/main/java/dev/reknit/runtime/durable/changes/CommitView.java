@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.StateParts;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface CommitView {
     /** Returns the state whose parts a keeper tracks; null if they belong to no durable object. */
-    static @Nullable CommitView of(Keeper keeper) {
-        return ObjectTable.listener(keeper) instanceof UnsavedState state ? state : null;
+    static @Nullable CommitView of(ChangeTracker tracker) {
+        return ObjectTable.listener(tracker) instanceof UnsavedState state ? state : null;
     }
 
     /**

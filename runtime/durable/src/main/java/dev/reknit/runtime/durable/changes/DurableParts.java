@@ -12,7 +12,7 @@ import dev.reknit.runtime.journal.commands.JournalOwner;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
-import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.state.collections.ViewAccess;
 import dev.reknit.runtime.store.IoThread;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +88,7 @@ final class DurableParts extends StateParts {
     /** Returns whether an object is known to be a part, by its mark or its number, without a search of the state. */
     @Override
     public boolean isKnown(Object object) {
-        return (object instanceof Marked marked && table.keeper().keeps(marked)) || table.isKnown(object);
+        return (object instanceof Marked marked && table.changeTracker().keeps(marked)) || table.isKnown(object);
     }
 
     /** Returns whether the state may have further parts, which only a search finds. */
@@ -112,7 +112,7 @@ final class DurableParts extends StateParts {
     /** Returns the objects within a JDK wrapper, such as a synchronized list. */
     @Override
     public List<Object> wrappedBy(Object wrapper) {
-        return Shown.by(wrapper);
+        return ViewAccess.by(wrapper);
     }
 
     @Override

@@ -45,8 +45,8 @@ final class FileContents {
         if (isFull) {
             state.volume().stateBytes(file.records().bytes());
         }
-        verifications.setFile(encoding.look(file.records().objects())); // To be verified later.
-        table.lookAtNew(); // Takes the first fingerprints of new parts.
+        verifications.setFile(encoding.verifier(file.records().objects())); // To be verified later.
+        table.fingerprintNew(); // Takes the first fingerprints of new parts.
         // The file may never become durable, so the next record must have whatever the journal lacks of it.
         if (inJournal) {
             addNumberedAfter(lastLogged, encoding.written());

@@ -7,7 +7,7 @@ import dev.reknit.runtime.durable.format.LoggedCheckpoints;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.pack.PackLeases;
-import dev.reknit.runtime.encoding.write.Audit;
+import dev.reknit.runtime.encoding.ReflectiveWriteScan;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
 import dev.reknit.runtime.encoding.write.GraphEncoding;
 import dev.reknit.runtime.encoding.write.ObjectTable;
@@ -272,27 +272,27 @@ public final class ForeignChanges {
      * {@link #compareAll}.
      *
      * @param start the durable object or a part, at which the audit begins
-     * @param maxWork the {@linkplain Audit#work work} after which it ends
+     * @param maxWork the {@linkplain ReflectiveWriteScan#work work} after which it ends
      * @return whether it has reached all parts behind {@code start}
      */
     public boolean audit(Object start, long maxWork) {
         if (pending.isAllChanged()) {
             return true;
         }
-        Audit audit = new Audit(state.table(), start);
-        runUntracked(() -> audit.goOn(maxWork, each -> {
+        ReflectiveWriteScan scan = new ReflectiveWriteScan(state.table(), start);
+        runUntracked(() -> scan.goOn(maxWork, each -> {
             if (!pending.isKnownToBeChanged(each)) {
                 edits.add(each);
             }
         }));
-        return audit.isDone();
+        return scan.isDone();
     }
 
     /** Returns whether a woven part differs from the stored state, although no write was reported. */
     public boolean isChangedUnnoticed(Marked part) {
         boolean[] differs = {false};
         if (!pending.isAllChanged() && !pending.isKnownToBeChanged(part)) {
-            runUntracked(() -> differs[0] = Audit.isChangedUnnoticed(state.table(), part));
+            runUntracked(() -> differs[0] = ReflectiveWriteScan.isChangedUnnoticed(state.table(), part));
         }
         return differs[0] && !confirm(Collections.singleton(part)).isEmpty();
     }

@@ -94,7 +94,7 @@ final class LateChanges {
 
         @Override
         public void accept(Object part) {
-            CommitView state = CommitView.of(table.keeper());
+            CommitView state = CommitView.of(table.changeTracker());
             // A change is not late if a running call on another object uses the part, since that call will report it.
             if (reports == MAX_REPORTS || (state != null && state.parts().isUsedWithoutLock(part))) {
                 return;

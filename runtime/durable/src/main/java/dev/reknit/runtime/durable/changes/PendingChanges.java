@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class PendingChanges {
         STALE
     }
 
-    private final Keeper keeper;
+    private final ChangeTracker tracker;
     private final StateBinding binding;
     private final Baseline baseline = new Baseline();
 
@@ -111,8 +111,8 @@ public final class PendingChanges {
     private volatile Unlogged unlogged = Unlogged.NONE;
     private volatile LastFile lastFile = LastFile.CURRENT;
 
-    PendingChanges(Keeper keeper, StateBinding binding) {
-        this.keeper = keeper;
+    PendingChanges(ChangeTracker tracker, StateBinding binding) {
+        this.tracker = tracker;
         this.binding = binding;
     }
 
@@ -125,7 +125,7 @@ public final class PendingChanges {
     public void found(Object part) {
         // A part without a mark has no write barrier that could have notified them.
         if (!(part instanceof Marked) && !changed.has(part)) {
-            keeper.notifyOthers(part);
+            tracker.notifyOthers(part);
         }
         foundShared(part);
     }

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.write.SecondLook;
+import dev.reknit.runtime.encoding.EncodingVerifier;
 import dev.reknit.runtime.state.CopyRules;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain dev.reknit.runtime.durable parts}. This closes a race. If another thread writes a new part just as it is
  * encoded, the write can come too late for the bytes, and too early for the tracking that the encoding starts.
  *
- * <p>A {@link SecondLook} makes the comparison. Its {@code lookAtKeys} compares the entries of maps and sets that were
+ * <p>A {@link EncodingVerifier} makes the comparison. Its {@code lookAtKeys} compares the entries of maps and sets that were
  * saved one by one; those that differ always go straight to the {@link PendingChanges}. Its {@code goOn} compares whole
  * parts; those that differ go to the caller's consumer {@code found}. That is {@code pending.found} if a save follows
  * anyway, or {@code pending.foundOutside}, which also arranges a save.
@@ -27,10 +27,10 @@ final class PendingVerifications {
     private final Predicate<Object> isKnownChanged;
 
     /** The check of the last journal record, which completes before the next record is encoded. */
-    private @Nullable SecondLook ofRecord;
+    private @Nullable EncodingVerifier ofRecord;
 
     /** The check of the last file, which proceeds in steps because a file can be large. */
-    private volatile @Nullable SecondLook ofFile;
+    private volatile @Nullable EncodingVerifier ofFile;
 
     PendingVerifications(PendingChanges pending, StateBinding binding) {
         this.pending = pending;
@@ -39,12 +39,12 @@ final class PendingVerifications {
         this.isKnownChanged = each -> pending.changed().has(each);
     }
 
-    void setRecord(SecondLook comparison) {
+    void setRecord(EncodingVerifier comparison) {
         ofRecord = comparison;
     }
 
     /** Sets the comparison for a file; null if the file was not written after all. */
-    void setFile(@Nullable SecondLook comparison) {
+    void setFile(@Nullable EncodingVerifier comparison) {
         ofFile = comparison;
     }
 
@@ -66,15 +66,15 @@ final class PendingVerifications {
 
     /** Passes the parts that differ from the last record to a consumer. */
     void verifyRecord(Consumer<Object> found) {
-        SecondLook comparison = ofRecord;
+        EncodingVerifier comparison = ofRecord;
         if (comparison != null) {
             ofRecord = null;
             boolean isStrict =
-                    !Verification.allowsFallbacks(binding.object().store().environment());
+                    !VerificationMode.allowsFallbacks(binding.object().store().environment());
             if (isStrict) {
                 verifyUntracked(comparison, found);
             } else {
-                comparison.lookAtKeys(foundKey);
+                comparison.verifyKeys(foundKey);
                 comparison.goOn(/* bytes= */ Long.MAX_VALUE, isKnownChanged, found);
             }
         }
@@ -84,8 +84,8 @@ final class PendingVerifications {
      * Verifies only the untracked parts. The mode {@code reknit/verify=strict} checks each commit to expose a
      * missing write barrier. Reporting a tracked part here would save the write, and so hide that defect.
      */
-    private void verifyUntracked(SecondLook comparison, Consumer<Object> found) {
-        comparison.lookAtKeys((collection, key) -> {}); // Discards the entries, since their collections are tracked.
+    private void verifyUntracked(EncodingVerifier comparison, Consumer<Object> found) {
+        comparison.verifyKeys((collection, key) -> {}); // Discards the entries, since their collections are tracked.
         comparison.goOn(Long.MAX_VALUE, isKnownChanged, each -> {
             if (CopyRules.isCopied(each)) { // The part is untracked.
                 found.accept(each);
@@ -98,9 +98,9 @@ final class PendingVerifications {
      * the file was encoded, as they are expected to differ.
      */
     void verifyFile(long bytes, Consumer<Object> found) {
-        SecondLook comparison = ofFile;
+        EncodingVerifier comparison = ofFile;
         if (comparison != null) {
-            comparison.lookAtKeys((collection, key) -> {
+            comparison.verifyKeys((collection, key) -> {
                 if (!pending.onlyInJournal().has(collection, key)) {
                     pending.found(collection, key);
                 }

@@ -3,13 +3,13 @@ package dev.reknit.runtime.durable.changes;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
-import dev.reknit.runtime.encoding.write.Audit;
+import dev.reknit.runtime.encoding.ReflectiveWriteScan;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.TrackedCollection;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one state is {@linkplain Audit audited}: its tracked parts are compared with their fingerprints to find
+ * Decides when one state is {@linkplain ReflectiveWriteScan audited}: its tracked parts are compared with their fingerprints to find
  * writes by reflection, which bypass all write barriers.
  *
  * <p>A checkpoint replaces the calls before it, so ideally each checkpoint would be audited. But an audit takes time
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 final class ReflectedWrites {
-    /** The amount of {@linkplain Audit#work work} that is cheap compared with writing a journal record. */
+    /** The amount of {@linkplain ReflectiveWriteScan#work work} that is cheap compared with writing a journal record. */
     private static final long MAX_RECORD_WORK = 1 << 13;
 
     /** The amount of work that is cheap compared with writing a checkpoint file: about 10,000 objects. */
@@ -124,7 +124,7 @@ final class ReflectedWrites {
 
     /** Returns false with {@code reknit/verify=strict}, where an audit would hide a missing write barrier. */
     private boolean allowsFallbacks() {
-        return Verification.allowsFallbacks(binding.object().store().environment());
+        return VerificationMode.allowsFallbacks(binding.object().store().environment());
     }
 
     /** Returns the class of the first reflective write that was found in any object of this durable class. */
@@ -160,10 +160,10 @@ final class ReflectedWrites {
 
     /** Runs an audit in one step, and returns false if it was abandoned at {@code maxWork}. */
     private boolean tryAuditNow(Object self, long maxWork, Consumer<Object> found) {
-        Audit audit = new Audit(table, self);
-        boolean done = advance(audit, UNLIMITED, maxWork, found);
+        ReflectiveWriteScan scan = new ReflectiveWriteScan(table, self);
+        boolean done = advance(scan, UNLIMITED, maxWork, found);
         if (done) {
-            lastAuditWork = audit.work();
+            lastAuditWork = scan.work();
             callsAtLastAudit = binding.mode().count();
         } else {
             lastAuditWork = maxWork + 1;
@@ -175,17 +175,17 @@ final class ReflectedWrites {
      * Advances an audit, and returns whether it is done. The audit needs current fingerprints, so the pending
      * verifications run first.
      */
-    private boolean advance(Audit audit, long verifiedBytes, long maxWork, Consumer<Object> found) {
+    private boolean advance(ReflectiveWriteScan scan, long verifiedBytes, long maxWork, Consumer<Object> found) {
         return watchList.suspend(() -> {
             if (!verifications.advance(verifiedBytes)) {
                 return false;
             }
-            audit.goOn(maxWork, each -> {
+            scan.goOn(maxWork, each -> {
                 if (!pending.isKnownToBeChanged(each)) {
                     found.accept(each);
                 }
             });
-            return audit.isDone();
+            return scan.isDone();
         });
     }
 
@@ -263,7 +263,7 @@ final class ReflectedWrites {
      * Submits the next step of a background audit. Each step is a separate task, so that checkpoints can run in
      * between. Called by any thread.
      */
-    private void submitStep(@Nullable Audit running) {
+    private void submitStep(@Nullable ReflectiveWriteScan running) {
         ObjectContext object = binding.object();
         var unused = object.store().writer().submit(() -> {
             boolean hasRun = BetweenCalls.runAhead(
@@ -275,19 +275,19 @@ final class ReflectedWrites {
     }
 
     /** Runs one step. Always returns true, so that false from {@link BetweenCalls#run} means that it did not run. */
-    private boolean step(@Nullable Audit running) {
+    private boolean step(@Nullable ReflectiveWriteScan running) {
         Object self = binding.object().object();
         if (self == null || !binding.object().saves() || binding.isRetired() || pending.isAllChanged()) {
             return true;
         }
-        Audit audit = running == null ? new Audit(table, self) : running;
-        boolean done = advance(audit, STEP_LIMIT, STEP_LIMIT, this::addReflectedWrite);
+        ReflectiveWriteScan scan = running == null ? new ReflectiveWriteScan(table, self) : running;
+        boolean done = advance(scan, STEP_LIMIT, STEP_LIMIT, this::addReflectedWrite);
         if (isSuspect()) { // A write was found, so request a checkpoint, which audits the whole state itself.
             binding.listener().checkpointNeeded();
         } else if (done) {
-            lastAuditWork = audit.work();
+            lastAuditWork = scan.work();
         } else {
-            submitStep(audit);
+            submitStep(scan);
         }
         return true;
     }

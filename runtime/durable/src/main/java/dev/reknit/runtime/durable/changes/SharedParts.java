@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -10,7 +10,7 @@ import java.util.Set;
  * Decides whether a {@linkplain dev.reknit.runtime.durable part} has moved to another durable object, such as an order
  * from a cart to an archive, or is now contained in both.
  *
- * <p>When the archive commits the order, it becomes the order's owner. The cart becomes a {@linkplain Keeper sharer},
+ * <p>When the archive commits the order, it becomes the order's owner. The cart becomes a {@linkplain ChangeTracker sharer},
  * which is still notified of writes to the order, because only a search of its state can distinguish a moved part from
  * a shared one. The search is deferred until the part changes, and is made under the sharer's own lock, by its next
  * commit or checkpoint. A part that the search reaches is shared, and both objects save it. Any other part is released,
@@ -37,7 +37,7 @@ final class SharedParts {
             all.stream().filter(each -> !table.isSaved(each)).forEach(parts::remove);
             // Removes the reachable parts from the set. Unreachable parts count as unsaved afterwards.
             table.search(self, parts, pending::foundShared);
-            all.stream().filter(each -> !table.isSaved(each)).forEach(table.keeper()::release);
+            all.stream().filter(each -> !table.isSaved(each)).forEach(table.changeTracker()::release);
             return !parts.isEmpty();
         } catch (Throwable failure) {
             pending.replaced(); // The queue was taken, so only saving the whole state is safe.

@@ -11,7 +11,7 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -85,7 +85,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     public UnsavedState(ObjectContext object, JournalMode mode, ChangeListener listener) {
         binding = new StateBinding(object, mode, listener);
-        pending = new PendingChanges(table.keeper(), binding);
+        pending = new PendingChanges(table.changeTracker(), binding);
         watchList = new WatchList(table, binding);
         callChanges = new CallChanges(table, pending, watchList);
         parts = new DurableParts(table, pending, binding, watchList);
@@ -112,8 +112,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         if (mayHaveUnsavedParts) {
             trackUnsaved(self);
         }
-        table.letGo(); // Holds the parts weakly from now on.
-        table.lookAtNew(); // Takes the first fingerprints.
+        table.release(); // Holds the parts weakly from now on.
+        table.fingerprintNew(); // Takes the first fingerprints.
     }
 
     /**
@@ -145,7 +145,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Notes that the stored state is deleted, so that no change to a part can be lost. Any thread. */
     public void deleted() {
         isDeleted = true;
-        table.keeper().endFinalState();
+        table.changeTracker().endFinalState();
     }
 
     // ---- reports of write barriers, on any thread
@@ -188,7 +188,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Returns whether the object is closed, and a part is no longer in its state. */
     private boolean isOutsideClosedState(Object part) {
         Object self = isClosed() && !object().reloads() ? object().object() : null;
-        if (self == null || !(part instanceof Marked marked) || !table.keeper().keeps(marked)) {
+        if (self == null || !(part instanceof Marked marked) || !table.changeTracker().keeps(marked)) {
             return false;
         }
         if (isDeleted) {
@@ -196,7 +196,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         ClosedParts known = closedParts;
         if (known == null) {
-            known = new ClosedParts(self, table.keeper());
+            known = new ClosedParts(self, table.changeTracker());
             closedParts = known;
         }
         return !known.mayHave(marked);
@@ -223,7 +223,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
-    public void takenBackByAnother() {
+    public void rolledBackByAnother() {
         binding.listener().rolledBackByAnother();
     }
 
@@ -245,7 +245,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     @Override
     public boolean allowsFallbacks() {
-        return Verification.allowsFallbacks(object().store().environment());
+        return VerificationMode.allowsFallbacks(object().store().environment());
     }
 
     // ---- comparisons of untracked parts
@@ -466,7 +466,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         if (!encoding.isReusable()) {
             reusableRecord = null;
         }
-        verifications.setRecord(encoding.look(record.records().objects())); // To be verified later.
+        verifications.setRecord(encoding.verifier(record.records().objects())); // To be verified later.
     }
 
     private void countAppended(EncodedCheckpoint record) {
@@ -633,7 +633,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public boolean finishFileStep() {
         assert object().isLocked();
         if (!verifications.hasFile()) {
-            return table.letGo(RELEASED_REFERENCES); // Holds more parts weakly.
+            return table.release(RELEASED_REFERENCES); // Holds more parts weakly.
         }
         verifications.verifyFile(VERIFIED_BYTES, pending.foundOutside);
         return true;
@@ -664,7 +664,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Stops tracking, because the object is about to get another state. */
     public void retire() {
         assert object().isLocked();
-        table.keeper().retire();
+        table.changeTracker().retire();
         binding.retire();
     }
 
@@ -744,7 +744,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public boolean isNew(Object part) {
         return part instanceof Marked marked
                 && !CopyRules.isCopied(part)
-                && table.keeper().number(marked) > numberedBefore;
+                && table.changeTracker().number(marked) > numberedBefore;
     }
 
     @Override

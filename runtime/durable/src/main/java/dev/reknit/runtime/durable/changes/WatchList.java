@@ -10,7 +10,7 @@ import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -158,7 +158,7 @@ public final class WatchList {
         /** Takes a new fingerprint, and returns whether it differs from the previous one. */
         final boolean refresh(Object part, ObjectTable table) {
             long before = fingerprint;
-            fingerprint = table.print(part);
+            fingerprint = table.fingerprint(part);
             bytes = table.printedBytes();
             return fingerprint != before;
         }
@@ -166,9 +166,9 @@ public final class WatchList {
 
     /** A part in {@link #HELD_BY_THREAD}, with the keeper of its state. */
     private static final class HeldEntry extends WeakReference<Object> {
-        private final WeakReference<Keeper> owner;
+        private final WeakReference<ChangeTracker> owner;
 
-        HeldEntry(Object part, Keeper owner) {
+        HeldEntry(Object part, ChangeTracker owner) {
             super(part);
             this.owner = new WeakReference<>(owner);
         }
@@ -220,7 +220,7 @@ public final class WatchList {
             if (!isSuspended) {
                 changes.encoding().forEachNew(addArgument);
             }
-            table.letGo(); // Holds the new parts weakly from now on.
+            table.release(); // Holds the new parts weakly from now on.
         }
         if (hasHandedOut()) {
             removeUnknown();
@@ -559,7 +559,7 @@ public final class WatchList {
             while (held.size() >= MAX_PER_THREAD && HeldLocks.current() == null) { // Not in a transaction.
                 held.remove();
             }
-            held.add(new HeldEntry(part, table.keeper()));
+            held.add(new HeldEntry(part, table.changeTracker()));
         }
         binding.listener().partWatched();
     }
@@ -573,12 +573,12 @@ public final class WatchList {
      * Passes the parts that this thread holds to a consumer, with the keepers of their states. Then forgets them,
      * unless the consumer has thrown.
      */
-    public static void drainHeldByThread(BiConsumer<Object, Keeper> to) {
+    public static void drainHeldByThread(BiConsumer<Object, ChangeTracker> to) {
         Deque<HeldEntry> held = HELD_BY_THREAD.get();
         if (held != null) {
             for (HeldEntry each : List.copyOf(held)) {
                 Object part = each.get();
-                Keeper owner = each.owner.get();
+                ChangeTracker owner = each.owner.get();
                 if (part != null && owner != null) {
                     to.accept(part, owner);
                 }
@@ -616,7 +616,7 @@ public final class WatchList {
 
     /** Returns whether an object may be a part of the state, or was one until a reload replaced it. */
     public boolean mayBePart(Object object) {
-        return (object instanceof Marked marked && table.keeper().keeps(marked))
+        return (object instanceof Marked marked && table.changeTracker().keeps(marked))
                 || table.isKnown(object)
                 || table.wasReplaced(object)
                 || (candidates != null && candidates.getIfPresent(object) != null);

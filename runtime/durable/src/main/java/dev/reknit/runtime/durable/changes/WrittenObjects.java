@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.state.ChangedObjects;
-import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class WrittenObjects implements ChangedObjects {
     }
 
     @Override
-    public void copied(Several all) {
+    public void copied(UndoGroup all) {
         if (listsUnchanged) {
             all.forEach(written::add);
         } else {

@@ -23,7 +23,7 @@
  *   <li><b>Copies.</b> Before the call uses an untracked part, or passes any part to unwoven code, the undo log copies
  *       it; {@code DurableParts} says which objects are parts. {@code CallChanges} compares each copy with its original.
  *       {@code DurableParts} also registers unwoven parts, so that a call on another object finds their owner. Copies
- *       miss a part that unwoven code has kept from earlier, beyond the bounded search of {@code KeptParts}.
+ *       miss a part that unwoven code has kept from earlier, beyond the bounded search of {@code RetainedParts}.
  *   <li><b>A full comparison.</b> A call that has waited for other threads, or has passed a capturing lambda to unwoven
  *       code, may have changed anything. {@code UnsavedState.compareAfterCall} then compares the whole state. This finds
  *       the writes of other threads, but cannot roll them back.

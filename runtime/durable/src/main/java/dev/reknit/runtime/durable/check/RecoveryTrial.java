@@ -15,7 +15,7 @@ import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
 import dev.reknit.runtime.encoding.types.UnsavedFields;
 import dev.reknit.runtime.event.RecoveryEvent;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
@@ -122,7 +122,7 @@ public final class RecoveryTrial {
                         .filter(each -> each.name().equals(RecoveryCheck.RUNS))
                         .toList());
         observeReplaysAndConstructions(environment);
-        try (Environment.Binding asInProduction = Verification.enable(environment, Verification.Level.OFF)) {
+        try (Environment.Binding asInProduction = VerificationMode.enable(environment, VerificationMode.Level.OFF)) {
             objects.forEach(each -> report.add(each, recover(each)));
         }
     }
@@ -249,7 +249,7 @@ public final class RecoveryTrial {
             if (!each.durable.context().isProvisional()
                     && !each.durable.context().isObtainedByKey()) {
                 each.durable.end("it was recovered from a temporary copy by a test");
-                each.durable.store().claims().leave(each.durable);
+                each.durable.store().liveObjects().leave(each.durable);
             }
         }
         observed.clear();

@@ -10,7 +10,7 @@ import dev.reknit.runtime.durable.changes.CheckpointView;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
-import dev.reknit.runtime.durable.commit.Takeovers;
+import dev.reknit.runtime.durable.commit.AliasedParts;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectTask;
@@ -171,11 +171,11 @@ final class CheckpointTask implements ObjectTask {
             }
         } catch (ConcurrentModificationException busy) {
             restoreChanges();
-            object.measures().putBack(changeCount);
+            object.metrics().putBack(changeCount);
             return retry(busy);
         } catch (Throwable failure) {
             restoreChanges();
-            object.measures().failed(changeCount);
+            object.metrics().failed(changeCount);
             store.failed(object, failure);
             throw failure;
         }
@@ -184,7 +184,7 @@ final class CheckpointTask implements ObjectTask {
 
     /** Returns whether no file is needed, unless reflection has changed the object. Needs no lock. */
     boolean seemsUnchanged() {
-        return !evenIfUnchanged && object.measures().changes() == 0 && !unsaved.mayHaveChanged();
+        return !evenIfUnchanged && object.metrics().changes() == 0 && !unsaved.mayHaveChanged();
     }
 
     /** Returns whether the checkpoint is the last one before a shutdown, or before the object is released. */
@@ -227,7 +227,7 @@ final class CheckpointTask implements ObjectTask {
         store.storage().hasten(log.last()); // Overlaps the journal write with encoding the state.
         boolean logsFirst = journal.backsFiles() && store.storage().failure() == null;
         boolean hasChanges = unsaved.findChanges(isFinalCheckpoint(), logsFirst);
-        if (!hasChanges && !evenIfUnchanged && object.measures().changes() == 0) {
+        if (!hasChanges && !evenIfUnchanged && object.metrics().changes() == 0) {
             return false;
         }
         if (logsFirst) {
@@ -248,7 +248,7 @@ final class CheckpointTask implements ObjectTask {
 
     /** Takes the pending changes from the state. From here on, a failure has to put them back. */
     private ChangedParts takeChanges() {
-        changeCount = object.measures().takeChanges();
+        changeCount = object.metrics().takeChanges();
         ChangedParts parts = unsaved.takeForFile();
         takenChanges = parts;
         mayPrune = object.isSettled();
@@ -267,7 +267,7 @@ final class CheckpointTask implements ObjectTask {
         } else {
             unsaved.encodeFile(file, self, parts, baseFile.position(), logsFirst);
         }
-        Takeovers.reportShared(journal.forCommit()); // Warns of new parts that another durable object has too.
+        AliasedParts.reportShared(journal.forCommit()); // Warns of new parts that another durable object has too.
         // Save the never-saved durable objects that this state refers to. The journal's order does not cover a file, so
         // this waits until they are durable.
         journal.referred().save(/* inOrder= */ false);
@@ -333,7 +333,7 @@ final class CheckpointTask implements ObjectTask {
                 pauseNanos,
                 tookNanos,
                 position);
-        object.measures().written(written);
+        object.metrics().written(written);
         if (mayPrune) {
             files.prune();
             merge(file);
@@ -362,7 +362,7 @@ final class CheckpointTask implements ObjectTask {
                             written.bytes(),
                             written.pauseNanos(),
                             written.tookNanos(),
-                            object.measures().longestPauseNanos()));
+                            object.metrics().longestPauseNanos()));
         }
     }
 
@@ -431,7 +431,7 @@ final class CheckpointTask implements ObjectTask {
                         + " @Checkpointed or @Journaled method, which a checkpoint waits for, or use one of"
                         + " java.util.concurrent",
                 busy);
-        object.measures().failed(/* unwritten= */ 0);
+        object.metrics().failed(/* unwritten= */ 0);
         store.failed(object, failure);
         throw failure;
     }

@@ -68,9 +68,9 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         boolean isUnlogged = journal.forCheckpoint().pending().hasUnlogged();
         // Both count one change. The second counter is for changes that the journal has, and is cheaper.
         if (isUnlogged) {
-            object.measures().changed();
+            object.metrics().changed();
         } else {
-            object.measures().logged();
+            object.metrics().logged();
         }
         if (object.isReady()) {
             used = true;
@@ -86,14 +86,14 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
      */
     public void changedByUnit() {
         assert object.isLocked();
-        object.measures().changed();
+        object.metrics().changed();
         used = true;
         pinAndTrigger(/* byCall= */ true);
     }
 
     @Override
     public void changedOutside() {
-        object.measures().changed();
+        object.metrics().changed();
         if (object.isReady()) {
             pinAndTrigger(/* byCall= */ false);
         } else if (object.state() == ObjectState.CLOSED && !object.reloads()) { // A reload reports its own losses.
@@ -165,7 +165,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
                 || (!evenIfUnchanged && !used && object.store().storage().isStandby())) {
             return CompletableFuture.completedFuture(null);
         }
-        if (object.lock().residence() instanceof CheckpointRequests shared) {
+        if (object.lock().crossProcessLock() instanceof CheckpointRequests shared) {
             return shared.request(reason, evenIfUnchanged); // In a shared store, the row must be locked first.
         }
         CompletableFuture<@Nullable Void> written = object.store()
@@ -252,7 +252,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     private boolean isFarBehind() {
         StoredCheckpoint newest = journal.newestFile();
         return object.log().last() - (newest == null ? 0 : newest.position()) > MAX_CHEAP_RECORDS
-                && object.measures().changes() > 0;
+                && object.metrics().changes() > 0;
     }
 
     /** Saves the changes that pin the object, and waits until they are saved. Returns whether it is now unpinned. */

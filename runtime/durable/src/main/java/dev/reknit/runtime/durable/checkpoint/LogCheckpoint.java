@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.durable.changes.CheckpointView;
 import dev.reknit.runtime.durable.commit.CallJournal;
-import dev.reknit.runtime.durable.context.Measures;
+import dev.reknit.runtime.durable.context.ObjectMetrics;
 import dev.reknit.runtime.durable.context.ObjectContext;
 
 /**
@@ -46,11 +46,11 @@ final class LogCheckpoint {
      */
     static boolean write(CallJournal journal, Triggers triggers, UnsavedPin pin, boolean isLast) {
         CheckpointView unsaved = journal.forCheckpoint();
-        Measures measures = journal.object().measures();
+        ObjectMetrics metrics = journal.object().metrics();
         try {
             // The parts that saving reads must not count as handed out to a caller.
             unsaved.watchList().suspend(() -> {
-                if ((unsaved.findChanges(isLast, /* logsFirst= */ true) || measures.changes() > 0)
+                if ((unsaved.findChanges(isLast, /* logsFirst= */ true) || metrics.changes() > 0)
                         && unsaved.pending().mayHaveNewParts()) {
                     journal.save();
                 }
@@ -62,7 +62,7 @@ final class LogCheckpoint {
         if (!unsaved.volume().isSmall()) {
             return false;
         }
-        measures.takeChanges(); // Resets the count, as a file would.
+        metrics.takeChanges(); // Resets the count, as a file would.
         triggers.reset();
         pin.saved();
         return true;

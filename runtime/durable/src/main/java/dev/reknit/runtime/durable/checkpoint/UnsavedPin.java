@@ -134,7 +134,7 @@ final class UnsavedPin {
         if (pinned == null || timer != null || (comparisonsLeft == 0 && hasInterval())) {
             return;
         }
-        CheckpointStatus.Written last = object.measures().last();
+        CheckpointStatus.Written last = object.metrics().last();
         long costBasedNanos = COST_FACTOR * Math.max(comparisonNanos, last == null ? 0 : last.pauseNanos());
         timer = Daemons.schedule(
                 object.store().environment().scheduler(),
@@ -235,7 +235,7 @@ final class UnsavedPin {
         if (pinned != null) {
             // A checkpoint resets the count. hasUnlogged would not do here: it stays true until the next holder of the
             // lock has adopted the file.
-            unpinUnless(() -> object.measures().changes() != 0);
+            unpinUnless(() -> object.metrics().changes() != 0);
         }
     }
 

@@ -9,7 +9,7 @@ import dev.reknit.runtime.durable.changes.PendingChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
-import dev.reknit.runtime.durable.commit.Takeovers;
+import dev.reknit.runtime.durable.commit.AliasedParts;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
@@ -123,7 +123,7 @@ public final class CommandJournal extends CallJournal {
         // Compare all untracked parts if they are few and small, or else those that this call has copied as it opened.
         if (state.table().comparesLittle()) {
             state.compareIfSmall();
-        } else if (log.mark() != from && state.callChanges().read(BEFORE_BODY, log, from)) {
+        } else if (log.endPosition() != from && state.callChanges().read(BEFORE_BODY, log, from)) {
             state.pending().markUnlogged();
         }
         return state.compareBeforeCall(); // Compares the parts that callers hold.
@@ -266,7 +266,7 @@ public final class CommandJournal extends CallJournal {
             LoggedCheckpointUndo.note(log, new LoggedCheckpointUndo.Enclosed(this, position, base, parts));
         }
         appended(record, position);
-        Takeovers.reportShared(state);
+        AliasedParts.reportShared(state);
         return position;
     }
 
@@ -284,7 +284,7 @@ public final class CommandJournal extends CallJournal {
     /** Returns whether the object has commands to compact. Only the live object can turn its commands into a state. */
     @Override
     public boolean isCostlyToCompact() {
-        return object().log().last() != 0 && object().measures().changes() > 0;
+        return object().log().last() != 0 && object().metrics().changes() > 0;
     }
 
     // ---- replicas, which always log commands

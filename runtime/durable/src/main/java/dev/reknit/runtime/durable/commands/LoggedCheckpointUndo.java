@@ -31,10 +31,10 @@ final class LoggedCheckpointUndo extends Undo {
 
     /** Adds the undo entry for a checkpoint that the innermost scope has logged. */
     static void note(UndoLog log, Enclosed checkpoint) {
-        log.begin(1, 1); // Space for one reference and one long.
+        log.beginEntry(1, 1); // Space for one reference and one long.
         log.put(checkpoint);
         log.put((long) log.depth());
-        log.end(INSTANCE);
+        log.endEntry(INSTANCE);
     }
 
     /**

@@ -6,8 +6,8 @@ import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.UnitRecord;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.store.RecordWriter;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
@@ -105,9 +105,9 @@ final class Commit implements RecordWriter {
         }
     }
 
-    /** Checks the encoded changes of a call, if {@link Verification} is on. */
+    /** Checks the encoded changes of a call, if {@link VerificationMode} is on. */
     void verify(Object call) {
-        if (Verification.isOn()) {
+        if (VerificationMode.isOn()) {
             members.forEach(each -> each.journal.verify(call, each.changes()));
         }
     }
@@ -156,11 +156,11 @@ final class Commit implements RecordWriter {
     }
 
     /** Appends the changes as logged checkpoints, which take effect only when a later record names them. */
-    List<UnitRecord.Part> spill() {
-        List<UnitRecord.Part> parts = new ArrayList<>(members.size());
+    List<TransactionRecord.Part> spill() {
+        List<TransactionRecord.Part> parts = new ArrayList<>(members.size());
         for (Member each : members) {
             each.spilledAt = CheckpointAppender.append(each.journal.object(), each.changes(), /* ofUnit= */ true);
-            parts.add(new UnitRecord.Part(each.log.number(), each.spilledAt));
+            parts.add(new TransactionRecord.Part(each.log.number(), each.spilledAt));
         }
         return parts;
     }

@@ -11,7 +11,7 @@ import dev.reknit.runtime.encoding.read.GraphDecoding;
 import dev.reknit.runtime.encoding.types.StateOwner;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one commit in the {@linkplain Verification verification mode}. It reads the object's newest checkpoint and its
+ * Checks one commit in the {@linkplain VerificationMode verification mode}. It reads the object's newest checkpoint and its
  * records from the store, applies the record that is about to be appended, and decodes the result. So a wrong record is
  * never written. The caller holds the object's lock.
  */
@@ -75,11 +75,11 @@ final class CommitVerification {
                 pending.records().forEach(stored::add);
                 stored.root = pending.root();
             }
-            Verification.checkCommit(
+            VerificationMode.checkCommit(
                     call, self, state.table()::number, unset, referredObjects -> stored.decode(self, referredObjects));
         } catch (StateReadException unreadable) {
             String path = self.getClass().getSimpleName();
-            throw Verification.failure(
+            throw VerificationMode.failure(
                     call, path, "recovery of " + object + " would fail. " + unreadable.getMessage(), unreadable);
         }
     }
@@ -129,11 +129,11 @@ final class CommitVerification {
         chunks.add(new Chunk(type, bytes));
     }
 
-    private Verification.Decoded decode(Object self, List<Object> referredObjects) {
+    private VerificationMode.Decoded decode(Object self, List<Object> referredObjects) {
         GraphDecoding decoding =
                 new GraphDecoding(object.types().with((type, key) -> find(referredObjects, type, key)));
         chunks.forEach(each -> decoding.record(each.type, each.bytes));
-        return new Verification.Decoded(decoding.readFields(self, root), decoding.numbers());
+        return new VerificationMode.Decoded(decoding.readFields(self, root), decoding.numbers());
     }
 
     /** Resolves a reference to another durable object without loading anything. */

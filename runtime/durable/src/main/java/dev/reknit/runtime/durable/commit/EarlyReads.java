@@ -4,7 +4,7 @@ import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.state.Answer;
+import dev.reknit.runtime.state.ReadDurability;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Store;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record is <i>awaited</i> if its call returns only once the record is durable. Such a call releases the object's
  * lock before its record is durable, so that the next calls share the fsync. Meanwhile other threads can read changes
- * that a crash would lose. A call whose outcome may depend only on durable changes ({@link Answer#SAFE}) waits for that
+ * that a crash would lose. A call whose outcome may depend only on durable changes ({@link ReadDurability#SAFE}) waits for that
  * record. Other reads do not, since each would wait for an fsync while the object is being written. Instead, the first
  * such read is reported, and so is the first read without the lock that overlaps a call.
  */
@@ -73,16 +73,16 @@ public final class EarlyReads {
     }
 
     /** Called before an outermost call or a transaction releases the lock. Arranges its wait, or reports its read. */
-    public void leaving(Answer answer, @Nullable Site site) {
+    public void leaving(ReadDurability readDurability, @Nullable Site site) {
         // A journaled call is as durable as its own record, and a void method that changes the object is a write.
-        boolean isWrite = holderHasAppended || answer == Answer.JOURNALED || (answer == Answer.VOID && holderChanged);
+        boolean isWrite = holderHasAppended || readDurability == ReadDurability.JOURNALED || (readDurability == ReadDurability.VOID && holderChanged);
         holderHasAppended = false;
         holderChanged = false;
         holderIsDurableCall = false;
         if (isWrite) {
             return;
         }
-        if (answer == Answer.SAFE && isFsyncPending()) {
+        if (readDurability == ReadDurability.SAFE && isFsyncPending()) {
             UndoLog.afterScopes(waitForFsync);
         } else if (!reportedEarlyRead && isFsyncPending()) {
             UndoLog.afterScopes(() -> reportEarlyRead(site));

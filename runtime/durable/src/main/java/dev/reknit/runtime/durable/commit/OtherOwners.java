@@ -6,7 +6,7 @@ import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
@@ -104,7 +104,7 @@ final class OtherOwners {
             return true; // The unit may only have read the part, and could not roll it back.
         }
         if (journal.betweenCalls(() -> journal.forCommit().has(part))) {
-            throw UnitChanges.notLocked(unit, part, owner);
+            throw TransactionChanges.notLocked(unit, part, owner);
         }
         return false;
     }
@@ -158,8 +158,8 @@ final class OtherOwners {
 
     /** Returns the durable object that a part's mark leads to, or else the part's registered owners. */
     private static List<Object> ownersOf(Object part) {
-        Keeper keeper = Keeper.of(part);
-        CommitView state = keeper == null ? null : CommitView.of(keeper);
+        ChangeTracker tracker = ChangeTracker.of(part);
+        CommitView state = tracker == null ? null : CommitView.of(tracker);
         Object root = state == null ? null : state.object().object();
         return root == null ? StateParts.unlockedOwners(part) : List.of(root);
     }

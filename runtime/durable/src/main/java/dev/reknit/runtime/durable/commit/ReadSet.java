@@ -15,7 +15,7 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -72,8 +72,8 @@ public final class ReadSet extends ReadLog {
     private Set<Object> formerParts = Collections.emptySet();
 
     // The owners of the last parts that were used, which spare the lookup for their further parts.
-    private @Nullable Keeper readOwner;
-    private @Nullable Keeper lockedOwner;
+    private @Nullable ChangeTracker readOwner;
+    private @Nullable ChangeTracker lockedOwner;
 
     /** The objects that the call uses without isolation; see {@link #exempt}. */
     private Set<Object> exempt = Collections.emptySet();
@@ -133,7 +133,7 @@ public final class ReadSet extends ReadLog {
         } else if (readOwner == null || !readOwner.keeps(object)) {
             CommitView owner = unlockedOwner(object);
             if (owner != null && hasReadItself(owner.object())) {
-                readOwner = Keeper.of(object);
+                readOwner = ChangeTracker.of(object);
             } else if (owner != null && mayBePart(object, owner)) {
                 readHeldPart(object, owner.object());
             } else if (lockedOwner == null || !lockedOwner.keeps(object)) {
@@ -150,7 +150,7 @@ public final class ReadSet extends ReadLog {
         if (sharedOwnerOf(part) instanceof Marked owner) {
             read(owner);
         }
-        if (part instanceof TrackedCollection && Keeper.isOrphan(part)) {
+        if (part instanceof TrackedCollection && ChangeTracker.isOrphan(part)) {
             outdated = part;
         }
     }
@@ -208,10 +208,10 @@ public final class ReadSet extends ReadLog {
         if (object.reknit$mark() == 0 || (lockedOwner != null && lockedOwner.keeps(object))) {
             return null;
         }
-        Keeper keeper = Keeper.of(object);
-        CommitView owner = keeper == null ? null : CommitView.of(keeper);
+        ChangeTracker tracker = ChangeTracker.of(object);
+        CommitView owner = tracker == null ? null : CommitView.of(tracker);
         if (owner != null && owner.object().lock().isHeldByCurrentThread()) {
-            lockedOwner = keeper;
+            lockedOwner = tracker;
             return null;
         }
         return owner;
@@ -220,7 +220,7 @@ public final class ReadSet extends ReadLog {
     /** The result of a call has the mark of the called object too, but no number. */
     private static boolean mayBePart(Marked object, CommitView owner) {
         return !owner.isClosed()
-                && (owner.table().keeper().number(object) != 0
+                && (owner.table().changeTracker().number(object) != 0
                         || owner.pending().mayHaveNewParts());
     }
 
@@ -462,7 +462,7 @@ public final class ReadSet extends ReadLog {
         Class<?> type =
                 collection instanceof TrackedCollection ? collection.getClass().getSuperclass() : collection.getClass();
         unit.forEachLock(each -> {
-            if (each.residence() != null) {
+            if (each.crossProcessLock() != null) {
                 throw new RefusedCallException(unit + " was rolled back: it has used a "
                         + type.getName()
                         + " that is no longer a part of its object, because another process has removed or replaced"

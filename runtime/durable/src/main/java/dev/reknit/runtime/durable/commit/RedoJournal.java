@@ -13,7 +13,7 @@ import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.reflect.Field;
 import java.util.Objects;
@@ -183,7 +183,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
                 return false;
             }
             if (object().isMovable()) {
-                Takeovers.refuseShared(
+                AliasedParts.refuseShared(
                         label.length > 0 ? Objects.requireNonNull(currentCall).method() : "A call", unsaved());
             }
             if (savesReferred) {
@@ -195,7 +195,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
             throw failure;
         }
         commit.appended();
-        Takeovers.reportShared(unsaved()); // Warns of new parts that another durable object has too.
+        AliasedParts.reportShared(unsaved()); // Warns of new parts that another durable object has too.
         return true;
     }
 
@@ -215,8 +215,8 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     public void constructed(Object self) {
-        if (Verification.isOn()) {
-            unsetTransients = Verification.unsetTransients(self);
+        if (VerificationMode.isOn()) {
+            unsetTransients = VerificationMode.unsetTransients(self);
         }
     }
 

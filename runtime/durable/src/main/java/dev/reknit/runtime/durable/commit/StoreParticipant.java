@@ -13,8 +13,8 @@ import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.UnitRecord;
-import dev.reknit.runtime.journal.records.UnitRecord.Kind;
+import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.TransactionRecord.Kind;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The decider, or the only participant, gets {@link #decide} and {@link #awaitDecision}.
  *   <li>Any other participant gets {@link #prepare} and {@link #awaitPrepared}, and {@link #finish} once the decision
  *       is durable. It skips the wait after {@link #commitsWithDecision}, which means that its journal is in the
- *       deciding database. If the outcome is unknown, {@link #resolveLater} hands over to an {@link InDoubtUnit}, or
+ *       deciding database. If the outcome is unknown, {@link #resolveLater} hands over to an {@link InDoubtTransaction}, or
  *       {@link #doubt} closes the objects.
  *   <li>An object of a shared store whose record commits in the deciding database transaction gets {@link #stage} and
  *       {@link #finish}.
@@ -49,7 +49,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final Commit changes;
 
     /** The last Unit record of this transaction; null if there is none, as when a redo record has sufficed. */
-    private @Nullable UnitRecord lastRecord;
+    private @Nullable TransactionRecord lastRecord;
 
     /** The position of the last record that was appended, of either kind. */
     private long position;
@@ -165,13 +165,13 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     /**
      * Encodes and appends the changes. {@code otherParticipants} names the decider in a prepare record, and the
-     * prepared participants in a decision. Only a {@link UnitRecord} can name other participants or removed objects;
+     * prepared participants in a decision. Only a {@link TransactionRecord} can name other participants or removed objects;
      * without either, a redo record suffices.
      */
     private void writeChanges(AtomicUnit unit, Kind kind, List<String> otherParticipants) {
         changes.encode();
         for (int i = 0; i < objects.size(); i++) {
-            Takeovers.refuseShared(unit, objects.get(i).calls().forCommit());
+            AliasedParts.refuseShared(unit, objects.get(i).calls().forCommit());
         }
         try {
             store.storage().checkAvailable();
@@ -181,8 +181,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
             if (otherParticipants.isEmpty() && !removesAny()) {
                 position = changes.append(/* recordFlags= */ 0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
             } else {
-                List<UnitRecord.Part> parts = changes.spill(); // Appends the changes as separate records.
-                append(new UnitRecord(
+                List<TransactionRecord.Part> parts = changes.spill(); // Appends the changes as separate records.
+                append(new TransactionRecord(
                         kind,
                         unit.id(),
                         System.currentTimeMillis(),
@@ -223,7 +223,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
      */
     void appendOutcome(Kind kind) {
         if (lastRecord != null) {
-            UnitRecord outcome = lastRecord.as(kind);
+            TransactionRecord outcome = lastRecord.as(kind);
             try {
                 Lease.without(() -> append(outcome));
             } catch (StoreException ended) {
@@ -232,7 +232,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         }
     }
 
-    private void append(UnitRecord record) {
+    private void append(TransactionRecord record) {
         position = store.storage().append(RecordType.UNIT, record::write, Durability.ASYNC);
         lastRecord = record;
         store.index().unit(position, record);
@@ -258,7 +258,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     @Override
     public boolean resolveLater(AtomicUnit unit, Participant decider, List<Participant> prepared) {
-        return InDoubtUnit.suspend(unit, decider, prepared);
+        return InDoubtTransaction.suspend(unit, decider, prepared);
     }
 
     /** Forgets the encoded changes, without recording an outcome. */

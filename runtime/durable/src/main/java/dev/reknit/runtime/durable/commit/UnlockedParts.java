@@ -52,8 +52,8 @@ final class UnlockedParts {
         }
         UnlockedParts search = new UnlockedParts(log);
         savedSeparately.forEach(each -> search.changed().remove(each));
-        WatchList.drainHeldByThread((handedOut, keeper) -> {
-            CommitView unlocked = CommitView.of(keeper);
+        WatchList.drainHeldByThread((handedOut, tracker) -> {
+            CommitView unlocked = CommitView.of(tracker);
             if (unlocked != null && locked.stream().noneMatch(each -> each.object() == unlocked.object())) {
                 search.changedWithin(handedOut).forEach(each -> refuseIfPart(unit, each, unlocked, locked));
             }
@@ -82,7 +82,7 @@ final class UnlockedParts {
         boolean hasLockedOwner =
                 locked.stream().map(CallJournal::forCommit).anyMatch(each -> owns(each, part, unlocked));
         if (lockAndSearch(unlocked, part, unit, hasLockedOwner)) {
-            throw UnitChanges.notLocked(unit, part, unlocked.object());
+            throw TransactionChanges.notLocked(unit, part, unlocked.object());
         }
     }
 

@@ -6,7 +6,7 @@ import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.journal.LoggedObject;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +53,8 @@ final class CompactionPoint {
                 position = undecided - 1;
             }
         }
-        for (UnitRecord unit : store.index().units().inDoubt()) {
-            for (UnitRecord.Part each : unit.parts()) {
+        for (TransactionRecord unit : store.index().units().inDoubt()) {
+            for (TransactionRecord.Part each : unit.parts()) {
                 position = Math.min(position, each.position() - 1);
             }
         }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.read.ReadDifferences;
@@ -48,7 +48,7 @@ public final class DataLoss {
      */
     public void settle(Object self, @Nullable ObjectLoader loader) {
         try {
-            Settling.recovered(self);
+            AfterRecoveryStep.recovered(self);
         } catch (StateReadException failure) {
             reject(unsetFields(loader), failure); // An unset field may be the cause.
             throw failure;

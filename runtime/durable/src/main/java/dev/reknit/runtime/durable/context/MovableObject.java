@@ -2,17 +2,17 @@ package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Residence;
+import dev.reknit.runtime.state.CrossProcessLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An object of a {@linkplain dev.reknit.runtime.durable shared store} that no process owns: each may hold a copy, and
  * call it. A call locks its row in the database, and catches up if another process has changed it. Getters take no
- * lock: they compare the copy's version with the row's. As a {@link Residence}, it extends the object's lock to those
+ * lock: they compare the copy's version with the row's. As a {@link CrossProcessLock}, it extends the object's lock to those
  * processes. Thread-safe.
  */
-public interface MovableObject extends Residence {
+public interface MovableObject extends CrossProcessLock {
     /** Locks the row, takes the object's lock by running {@code lock}, and brings the state up to date. */
     @Override
     void enter(long limitNanos, Runnable lock);
@@ -32,7 +32,7 @@ public interface MovableObject extends Residence {
 
     /** As {@link #of(Object)}, for the object that owns the given lock. */
     static @Nullable MovableObject of(InstanceLock lock) {
-        return lock.residence() instanceof MovableObject movable ? movable : null;
+        return lock.crossProcessLock() instanceof MovableObject movable ? movable : null;
     }
 
     /**

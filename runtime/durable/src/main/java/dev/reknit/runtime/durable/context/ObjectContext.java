@@ -5,7 +5,7 @@ import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Residence;
+import dev.reknit.runtime.state.CrossProcessLock;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +50,7 @@ public final class ObjectContext {
     private final InstanceLock lock;
     private final Journal journal;
     private final StateTypes types;
-    private final Measures measures;
+    private final ObjectMetrics metrics;
     private final Runnable onClose;
     /** The number of calls on this object that have ended, but are nested in still-running calls on other objects. */
     private final AtomicInteger unsettledCalls = new AtomicInteger();
@@ -65,7 +65,7 @@ public final class ObjectContext {
     /** Why the object is closed or in doubt. */
     private volatile String notReadyReason = "";
 
-    /** Whether the object has the claim on its identity in the store. Set by {@code Claims}. */
+    /** Whether the object has the claim on its identity in the store. Set by {@code LiveObjects}. */
     private volatile boolean holdsIdentity;
 
     private volatile boolean isReplaceable;
@@ -104,7 +104,7 @@ public final class ObjectContext {
         this.store = store;
         this.types = types;
         this.onClose = onClose;
-        this.measures = new Measures(store.meters());
+        this.metrics = new ObjectMetrics(store.meters());
         this.journal = new Journal(store.storage(), store.index(), identity.name(), identity.key(), type.methods());
     }
 
@@ -144,8 +144,8 @@ public final class ObjectContext {
         return types;
     }
 
-    public Measures measures() {
-        return measures;
+    public ObjectMetrics metrics() {
+        return metrics;
     }
 
     // ---- the object
@@ -161,7 +161,7 @@ public final class ObjectContext {
     }
 
     /** Returns the object that the application calls: the proxy of replicas, or else {@link #object}. */
-    public @Nullable Object front() {
+    public @Nullable Object proxy() {
         Supplier<@Nullable Object> known = proxy;
         return known == null ? object() : known.get();
     }
@@ -201,7 +201,7 @@ public final class ObjectContext {
 
     /** Returns whether calls have changed the object since its last checkpoint, and their changes will be saved. */
     public boolean hasChangesToSave() {
-        return measures.changes() > 0 && saves();
+        return metrics.changes() > 0 && saves();
     }
 
     /** Returns whether the transaction that holds the lock removes the object when it commits. */
@@ -284,7 +284,7 @@ public final class ObjectContext {
 
     /** Gives up a state that is half rolled back. Needs no lock, and no heap until nothing can be saved any more. */
     public void abandon() {
-        Residence shared = lock.residence();
+        CrossProcessLock shared = lock.crossProcessLock();
         if (shared != null) {
             shared.discardState();
         } else if (isReady() || state == ObjectState.IN_DOUBT) {
@@ -385,7 +385,7 @@ public final class ObjectContext {
 
     /** Returns whether the object is a {@link MovableObject}, of which other processes may hold copies. */
     public boolean isMovable() {
-        return lock.residence() != null;
+        return lock.crossProcessLock() != null;
     }
 
     // ---- extensions

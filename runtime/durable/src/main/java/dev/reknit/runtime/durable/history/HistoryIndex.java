@@ -11,7 +11,7 @@ import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.LoggedPart;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
@@ -131,7 +131,7 @@ final class HistoryIndex {
             find(abort.object()).ifPresent(object -> object.addAbort(abort.target(), position));
         } else if (record instanceof JournalRecord.Unit outcome
                 && outcome.unit().kind().isKept()) { // The transaction has committed.
-            for (UnitRecord.Part each : outcome.unit().parts()) {
+            for (TransactionRecord.Part each : outcome.unit().parts()) {
                 find(each.object()).ifPresent(object -> object.addCommit(each.position(), position));
             }
         } else {

@@ -9,7 +9,7 @@ import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.records.JournaledMethods;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -150,11 +150,11 @@ public final class ObjectImport {
     }
 
     /** Names the objects that the journal already has, under their last numbers. */
-    private static List<UnitRecord.Part> existingObjects(List<PastState> states) {
+    private static List<TransactionRecord.Part> existingObjects(List<PastState> states) {
         return states.stream()
                 .map(each -> each.object().numbers())
                 .filter(numbers -> !numbers.isEmpty())
-                .map(numbers -> new UnitRecord.Part(numbers.last(), /* position= */ 0))
+                .map(numbers -> new TransactionRecord.Part(numbers.last(), /* position= */ 0))
                 .toList();
     }
 
@@ -169,18 +169,18 @@ public final class ObjectImport {
 
     // ---- writing states; also used by other classes
 
-    private static void appendUnit(Store store, String name, List<UnitRecord.Part> parts) {
+    private static void appendUnit(Store store, String name, List<TransactionRecord.Part> parts) {
         long unused = store.append(RecordType.UNIT, unit(name, parts)::write, Durability.SYNC);
     }
 
     /** Returns the transaction record that binds together the objects of one restore. */
-    public static UnitRecord restoring(List<UnitRecord.Part> parts) {
+    public static TransactionRecord restoring(List<TransactionRecord.Part> parts) {
         return unit(BEGINS, parts);
     }
 
-    private static UnitRecord unit(String name, List<UnitRecord.Part> parts) {
-        return new UnitRecord(
-                UnitRecord.Kind.DECIDED, new UUID(0, 0), System.currentTimeMillis(), name, List.of(), parts);
+    private static TransactionRecord unit(String name, List<TransactionRecord.Part> parts) {
+        return new TransactionRecord(
+                TransactionRecord.Kind.DECIDED, new UUID(0, 0), System.currentTimeMillis(), name, List.of(), parts);
     }
 
     /** Removes an object, and creates it again with a state. */

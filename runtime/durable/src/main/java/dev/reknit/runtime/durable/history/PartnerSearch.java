@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.history;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.journal.records.CommitRecord;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.StoreException;
 import java.time.Instant;
@@ -50,7 +50,7 @@ final class PartnerSearch {
         Set<Long> numbers = object.numbers();
         boolean[] any = {false};
         journal.read(after + 1, record -> {
-            UnitRecord unit = unit(record);
+            TransactionRecord unit = unit(record);
             any[0] |= unit != null
                     && unit.parts().size() > 1
                     && unit.parts().stream().anyMatch(each -> numbers.contains(each.object()));
@@ -68,7 +68,7 @@ final class PartnerSearch {
             Identity identity, ObjectHistory object, Recipe state, BiFunction<ObjectHistory, Long, Recipe> stateAt) {
         Map<ObjectHistory, Recipe> rolledBack = new LinkedHashMap<>(Map.of(object, state));
         journal.read(after + 1, record -> {
-            UnitRecord unit = unit(record);
+            TransactionRecord unit = unit(record);
             if (unit == null
                     || !unit.kind().isKept()
                     || unit.parts().stream()
@@ -80,7 +80,7 @@ final class PartnerSearch {
                 throw refusedForPartner(
                         identity, unit, String.join(", ", unit.stores()) + ", which is outside of its store");
             }
-            for (UnitRecord.Part each : unit.parts()) {
+            for (TransactionRecord.Part each : unit.parts()) {
                 ObjectHistory partner = index.find(each.object())
                         .or(() -> findPacked(each.object()))
                         .orElseThrow(() -> refusedForPartner(identity, unit, FORGOTTEN_PARTNER));
@@ -93,7 +93,7 @@ final class PartnerSearch {
     /** See {@link Timeline#forEachTransaction}. */
     void forEachTransaction(BiConsumer<Long, List<ObjectHistory>> to) {
         journal.read(after + 1, record -> {
-            UnitRecord unit = unit(record);
+            TransactionRecord unit = unit(record);
             if (unit != null && unit.kind().isKept() && unit.parts().size() > 1) {
                 to.accept(
                         record.position(),
@@ -116,19 +116,19 @@ final class PartnerSearch {
      * Returns the unit of the objects that a record has changed together; null if the record does not bind objects
      * together.
      */
-    private static @Nullable UnitRecord unit(JournalRecord record) {
+    private static @Nullable TransactionRecord unit(JournalRecord record) {
         if (!(record instanceof JournalRecord.Commit redo)) {
             return record instanceof JournalRecord.Unit outcome ? outcome.unit() : null;
         }
         CommitRecord commit = redo.commit();
-        List<UnitRecord.Part> parts = commit.sections().stream()
-                .map(each -> new UnitRecord.Part(each.object(), record.position()))
+        List<TransactionRecord.Part> parts = commit.sections().stream()
+                .map(each -> new TransactionRecord.Part(each.object(), record.position()))
                 .toList();
-        return new UnitRecord(
-                UnitRecord.Kind.DECIDED, new UUID(0, 0), commit.millis(), commit.method(), List.of(), parts);
+        return new TransactionRecord(
+                TransactionRecord.Kind.DECIDED, new UUID(0, 0), commit.millis(), commit.method(), List.of(), parts);
     }
 
-    private static StoreException refusedForPartner(Identity identity, UnitRecord unit, String other) {
+    private static StoreException refusedForPartner(Identity identity, TransactionRecord unit, String other) {
         return Timeline.refused(
                 identity,
                 unit.method() + " at " + Instant.ofEpochMilli(unit.millis()) + " would be rolled back here, and not in "

@@ -5,7 +5,7 @@ import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.commit.CommitTarget;
-import dev.reknit.runtime.durable.commit.TransactionUnit;
+import dev.reknit.runtime.durable.commit.OuterTransactionScope;
 import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.write.WrittenHash;
@@ -13,10 +13,10 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.journal.commands.EffectLogging;
 import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.commands.JournalOwner;
-import dev.reknit.runtime.state.Answer;
+import dev.reknit.runtime.state.ReadDurability;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.CheckpointGate;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.function.Consumer;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #committed} follows the outermost call on the object, if it has succeeded and added to the undo log. A
  *       transaction collects its changes itself, and calls {@link #changedByUnit} instead.
  *   <li>{@link #leaving} precedes the release of the lock.
- *   <li>If a call on another object encloses the call, {@link #takenBack} reports its rollback, and {@link #settled}
+ *   <li>If a call on another object encloses the call, {@link #rolledBack} reports its rollback, and {@link #settled}
  *       its end with either outcome.
  * </ol>
  */
@@ -81,7 +81,7 @@ final class CallListener implements JournalOwner, CommitTarget {
      */
     @Override
     public boolean isOf(Object other) {
-        boolean isSame = context.object() == other || context.front() == other; // Or the proxy of its replicas.
+        boolean isSame = context.object() == other || context.proxy() == other; // Or the proxy of its replicas.
         if (!isSame) {
             NotDurableClasses.report(
                     context.store().environment(),
@@ -193,7 +193,7 @@ final class CallListener implements JournalOwner, CommitTarget {
     public void joinTransaction(CheckpointGate method) {
         // A shared object is not ready while another thread reloads it.
         if ((context.isReady() || context.reloads()) && !Activation.isActive()) {
-            TransactionUnit.join(method);
+            OuterTransactionScope.join(method);
         }
     }
 
@@ -207,8 +207,8 @@ final class CallListener implements JournalOwner, CommitTarget {
 
     /** Before the lock is released, checks whether the call has read changes that are not durable yet. */
     @Override
-    public void leaving(Answer answer, @Nullable Site site) {
-        callJournal.earlyReads().leaving(answer, site);
+    public void leaving(ReadDurability readDurability, @Nullable Site site) {
+        callJournal.earlyReads().leaving(readDurability, site);
     }
 
     @Override
@@ -218,10 +218,10 @@ final class CallListener implements JournalOwner, CommitTarget {
 
     /** Notes that an enclosing call has rolled back a committed call, which changes the state again. */
     @Override
-    public void takenBack() {
+    public void rolledBack() {
         context.lock().changed();
         callJournal.unsaved().pending().rolledBack();
-        context.measures().changed();
+        context.metrics().changed();
     }
 
     // ---- queries about the state
@@ -273,8 +273,8 @@ final class CallListener implements JournalOwner, CommitTarget {
     }
 
     @Override
-    public Keeper keeper() {
-        return callJournal.unsaved().table().keeper();
+    public ChangeTracker changeTracker() {
+        return callJournal.unsaved().table().changeTracker();
     }
 
     // ---- atomic units

@@ -14,9 +14,9 @@ final class ConstructedUndo extends Undo {
     private ConstructedUndo() {}
 
     static void note(UndoLog log, DurableObject constructed) {
-        log.begin(1, 0); // An entry with one reference and no primitive value.
+        log.beginEntry(1, 0); // An entry with one reference and no primitive value.
         log.put(constructed);
-        log.end(CONSTRUCTED);
+        log.endEntry(CONSTRUCTED);
     }
 
     /** Closes the object, and frees its name and key. */

@@ -5,7 +5,7 @@ import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.commit.CallJournal;
-import dev.reknit.runtime.durable.commit.InDoubtUnit;
+import dev.reknit.runtime.durable.commit.InDoubtTransaction;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
@@ -152,7 +152,7 @@ public final class DurableObject {
         boolean wasReady = context.isReady();
         context.extensions().forEach(ObjectExtension::releasing);
         context.fence(why); // Rejects changes.
-        InDoubtUnit.checkReleasable(context);
+        InDoubtTransaction.checkReleasable(context);
         try {
             checkpointer.saveForRelease();
         } catch (Throwable unsaved) {
@@ -160,8 +160,8 @@ public final class DurableObject {
             throw unsaved;
         }
         end(why);
-        ClosedParts.mark(self, unsaved().table().keeper()); // Later writes to the parts are reported as lost.
-        store.claims().leave(this);
+        ClosedParts.mark(self, unsaved().table().changeTracker()); // Later writes to the parts are reported as lost.
+        store.liveObjects().leave(this);
         if (wasReady) {
             context.extensions().forEach(ObjectExtension::released);
         }

@@ -8,7 +8,7 @@ import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
-import dev.reknit.runtime.durable.commit.SharedUnits;
+import dev.reknit.runtime.durable.commit.TwoPhaseCommits;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.ObjectContext;
@@ -99,13 +99,13 @@ public final class DurableStore {
     private final OtherStores otherStores;
 
     /** The transactions that this store shares with other stores or databases. */
-    private final SharedUnits sharedUnits;
+    private final TwoPhaseCommits twoPhaseCommits;
 
     /** Keeps the failure and repair statistics of guarded methods and pools in the journal. */
     private final LoggedLifetimes lifetimes;
 
     /** The live object of each identity. */
-    private final Claims claims;
+    private final LiveObjects liveObjects;
 
     /** Reports stored objects whose class is no longer a durable class of the application. */
     private final UnclaimedNames unclaimed;
@@ -139,9 +139,9 @@ public final class DurableStore {
         this.checkpointIndex = storeIndex.files();
         this.checkpointDirectory = storeIndex.directory();
         this.resolver = storeIndex.resolver();
-        this.claims = new Claims(resolver);
+        this.liveObjects = new LiveObjects(resolver);
         this.unclaimed = new UnclaimedNames(environment, store, storeIndex);
-        this.sharedUnits = new SharedUnits(name, store, logIndex);
+        this.twoPhaseCommits = new TwoPhaseCommits(name, store, logIndex);
         this.lifetimes = new LoggedLifetimes(store, environment);
     }
 
@@ -202,7 +202,7 @@ public final class DurableStore {
 
     private long changesSinceCheckpoints() {
         return durables().stream()
-                .mapToLong(each -> each.context().measures().changes())
+                .mapToLong(each -> each.context().metrics().changes())
                 .sum();
     }
 
@@ -273,7 +273,7 @@ public final class DurableStore {
      * @throws StoreException if one of them cannot be opened
      */
     public void resolveInDoubt(@Nullable ClassLoader loader) {
-        sharedUnits.resolveAndForget(other -> openDecidingStore(other, loader));
+        twoPhaseCommits.resolveAndForget(other -> openDecidingStore(other, loader));
         completeRemovals();
     }
 
@@ -282,7 +282,7 @@ public final class DurableStore {
      * keep the outcomes.
      */
     public void resolveInDoubtInMemory(@Nullable ClassLoader loader) {
-        sharedUnits.resolve(other -> openDecidingStore(other, loader));
+        twoPhaseCommits.resolve(other -> openDecidingStore(other, loader));
     }
 
     private @Nullable StoreContext openDecidingStore(String name, @Nullable ClassLoader loader) {
@@ -331,7 +331,7 @@ public final class DurableStore {
             durable.context().extensions().forEach(ObjectExtension::constructorReturned);
             return null;
         } catch (Throwable failure) {
-            claims.leave(durable);
+            liveObjects.leave(durable);
             throw failure;
         } finally {
             lock.unlock();
@@ -400,7 +400,7 @@ public final class DurableStore {
         // Let the extensions reject the deletion before anything is changed.
         CheckpointWriter.join(
                 submit(() -> context.extensions().forEach(each -> each.checkErasable(Set.copyOf(identities)))));
-        List<DurableObject> alive = claims.reserve(identities); // Blocks new claims until claims.free.
+        List<DurableObject> alive = liveObjects.reserve(identities); // Blocks new claims until claims.free.
         CompletableFuture<@Nullable Void> deleted;
         try {
             context.checkOpen(identities);
@@ -411,12 +411,12 @@ public final class DurableStore {
                     deletion.begin(identities);
                 } finally {
                     // The claims are freed only now, even if the calling thread has stopped waiting.
-                    claims.free(identities);
+                    liveObjects.free(identities);
                 }
                 deletion.end();
             });
         } catch (Throwable notBegun) {
-            claims.free(identities);
+            liveObjects.free(identities);
             throw notBegun;
         }
         CheckpointWriter.join(deleted);
@@ -445,7 +445,7 @@ public final class DurableStore {
 
     /** Keeps an object that a transaction has removed, until the journal has its removal record (tombstone). */
     void retainUntilTombstone(DurableObject removed) {
-        Object self = removed.context().front();
+        Object self = removed.context().proxy();
         if (self != null) {
             awaitingTombstones.put(removed, self);
         }
@@ -520,7 +520,7 @@ public final class DurableStore {
         storeIndex.deleteObsolete();
         long needed = checkpointIndex.neededFrom(logIndex, settled());
         context.extensions().forEach(each -> each.pruning(needed));
-        sharedUnits.carry(needed, this::contextIfOpen);
+        twoPhaseCommits.carry(needed, this::contextIfOpen);
         lifetimes.carry(needed);
         // The directory either carries its entries, or lowers the limit to keep them.
         store.prune(checkpointDirectory.carriedBefore(store, needed));
@@ -529,7 +529,7 @@ public final class DurableStore {
     /** Prunes the log that packs have replaced, after appending again the records that belong to no object. */
     public void prunePacked(long before) {
         storeIndex.deleteObsolete();
-        sharedUnits.carry(before, this::contextIfOpen);
+        twoPhaseCommits.carry(before, this::contextIfOpen);
         lifetimes.carry(before);
         checkpointDirectory.carryPast(store, before);
         context.failureHistory().carry(store); // Checkpoint files repeat this history, but packs do not.
@@ -544,7 +544,7 @@ public final class DurableStore {
     /** Returns whether the object with an identity, or its successor under a new name, is in memory. */
     public boolean isLive(Identity identity) {
         Identity successor = resolver.successor(identity);
-        return claims.alive(identity) != null || (successor != null && claims.alive(successor) != null);
+        return liveObjects.alive(identity) != null || (successor != null && liveObjects.alive(successor) != null);
     }
 
     /**
@@ -553,7 +553,7 @@ public final class DurableStore {
      */
     public long settled() {
         long limit = store.durable() + 1;
-        for (DurableObject each : claims.all()) {
+        for (DurableObject each : liveObjects.all()) {
             long from = each.log().unsettledFrom(); // 0 unless the object is appending a record.
             limit = from == 0 ? limit : Math.min(limit, from);
         }
@@ -681,7 +681,7 @@ public final class DurableStore {
 
     /** Returns the objects that are in memory. */
     public List<DurableObject> durables() {
-        return claims.all();
+        return liveObjects.all();
     }
 
     /** Returns all objects that have a saved state. */
@@ -698,8 +698,8 @@ public final class DurableStore {
         return storeIndex;
     }
 
-    public Claims claims() {
-        return claims;
+    public LiveObjects liveObjects() {
+        return liveObjects;
     }
 
     public Store storage() {

@@ -51,7 +51,7 @@ final class FinalSaves {
         store.setStopDeadline(grace.end());
         round = objects.stream().filter(each -> each.context().isReady()).toList();
         for (DurableObject each : round) {
-            long changes = each.context().measures().changes();
+            long changes = each.context().metrics().changes();
             var written = each.checkpointer().request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false);
             requested.put(each, written.handle((done, failure) -> new Ending(changes, failure)));
         }
@@ -69,7 +69,7 @@ final class FinalSaves {
     /** A failure was reported, and would only recur, unless its cause is a call that has ended since. */
     private boolean needsSave(DurableObject object) {
         CompletableFuture<Ending> last = requested.get(object);
-        long changes = object.context().measures().changes();
+        long changes = object.context().metrics().changes();
         if (last != null
                 && last.join().failure instanceof CompletionException wrapper
                 && wrapper.getCause() instanceof CallStillRunningException) {

@@ -29,12 +29,12 @@ public final class LocalHome extends StoreHome {
     public @Nullable Identity admit(NewObject object) {
         store.completeRemovalOf(object.identity()); // A transaction may have removed its predecessor.
         store.throttle(); // May wait for a compaction.
-        return store.admit(assembly.assemble(object, store), object, store.claims()::claim);
+        return store.admit(assembly.assemble(object, store), object, store.liveObjects()::claim);
     }
 
     @Override
     public @Nullable DurableObject find(Identity identity) {
-        return store.claims().alive(identity);
+        return store.liveObjects().alive(identity);
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.metrics.AvailabilityHistory;
 import dev.reknit.runtime.reliability.LifetimeHistory;
 import dev.reknit.runtime.reliability.Lifetimes;
 import dev.reknit.runtime.store.RecordReader;
@@ -57,7 +57,7 @@ final class LoggedLifetimes implements RecordReader {
             return;
         }
         long run = data.getLong();
-        Lifeline.Tally seen = new Lifeline.Tally(
+        AvailabilityHistory.Tally seen = new AvailabilityHistory.Tally(
                 data.getLong(), data.getLong() * MILLISECOND, data.getLong(), data.getLong() * MILLISECOND);
         Lifetimes totals =
                 Lifetimes.of(StandardCharsets.UTF_8.decode(data).toString(), seen, /* members= */ 0, /* needed= */ 0);
@@ -115,7 +115,7 @@ final class LoggedLifetimes implements RecordReader {
     private boolean isDue(Lifetimes now, long minElapsedNanos) {
         Written last = written.get(now.subject());
         Lifetimes then = last == null
-                ? Lifetimes.of(now.subject(), Lifeline.Tally.NONE, /* members= */ 0, /* needed= */ 0)
+                ? Lifetimes.of(now.subject(), AvailabilityHistory.Tally.NONE, /* members= */ 0, /* needed= */ 0)
                 : last.totals;
         return now.failures() != then.failures()
                 || now.repairs() != then.repairs()

@@ -101,7 +101,7 @@ public final class ObjectOrigin {
     public void constructedByApplication(Object self) {
         referring().forEach(ObjectOrigin::redirectReferences);
         UndoLog log = UndoLog.current();
-        HeldLocks unit = log == null ? null : log.unit();
+        HeldLocks unit = log == null ? null : log.transaction();
         if (log != null && unit != null) {
             constructedIn(log, unit, self);
         }
@@ -110,7 +110,7 @@ public final class ObjectOrigin {
     /** Notes that the object got a state which an earlier release saved with another object. */
     public void markStateAdopted() {
         hasAdoptedState = true;
-        durable.context().measures().changed();
+        durable.context().metrics().changed();
     }
 
     /** Inherits the origin that the same Java object had before it was reloaded. */
@@ -228,6 +228,6 @@ public final class ObjectOrigin {
         }
         durable.context()
                 .fenceAndClose(durable + " was constructed by an atomic method that failed; construct it again");
-        durable.store().claims().leave(durable);
+        durable.store().liveObjects().leave(durable);
     }
 }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.pack.Identity;
-import dev.reknit.runtime.durable.commit.InDoubtUnit;
+import dev.reknit.runtime.durable.commit.InDoubtTransaction;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.context.StoreExtension;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Removes an object by appending a tombstone to the log. Unlike a {@link Deletion}, it does not erase the object's
  * data, which stays on disk until compaction drops it.
  *
- * <p>A removal first reserves the object's identities in {@link Claims}, so that no new object recovers the old state.
+ * <p>A removal first reserves the object's identities in {@link LiveObjects}, so that no new object recovers the old state.
  * The thread that ends the removal frees them: the checkpoint writer if there are files to discard, and otherwise the
  * caller.
  */
@@ -42,19 +42,19 @@ final class Removal {
     boolean run() {
         store.storage().checkAvailable();
         store.throttle(); // May wait for a compaction.
-        List<DurableObject> live = store.claims().reserve(identities);
+        List<DurableObject> live = store.liveObjects().reserve(identities);
         return remove(live);
     }
 
     /** Appends the tombstone for a removal that a transaction has committed, unless another thread has done so. */
     void complete() {
         store.storage().checkAvailable();
-        List<DurableObject> live = store.claims().reserve(identities);
+        List<DurableObject> live = store.liveObjects().reserve(identities);
         // An object that is still open will be closed by its transaction, which then calls this again.
         if (store.isRemovalPending(identities.get(0)) && live.stream().allMatch(this::isClosedByUnit)) {
             boolean unused = remove(live);
         } else {
-            store.claims().free(identities);
+            store.liveObjects().free(identities);
         }
     }
 
@@ -68,7 +68,7 @@ final class Removal {
         CompletableFuture<@Nullable Void> withFiles = null;
         try {
             store.context().checkOpen(identities.get(0));
-            live.forEach(each -> InDoubtUnit.checkReleasable(each.context()));
+            live.forEach(each -> InDoubtTransaction.checkReleasable(each.context()));
             live.stream().filter(each -> !isClosedByUnit(each)).forEach(DurableObject::delete);
             store.writer().awaitClosedObjects();
             boolean hasNoFiles = identities.stream()
@@ -86,7 +86,7 @@ final class Removal {
             return existed;
         } finally {
             if (withFiles == null) { // Otherwise removeWithFiles frees them, on the checkpoint writer's thread.
-                store.claims().free(identities);
+                store.liveObjects().free(identities);
             }
         }
     }
@@ -98,7 +98,7 @@ final class Removal {
             identities.forEach(
                     each -> store.contents().discard(store.checkpointIndex().take(each, any -> true)));
         } finally {
-            store.claims().free(identities);
+            store.liveObjects().free(identities);
         }
         store.contents().deleteObsolete();
     }

@@ -19,9 +19,9 @@ public final class RemovalUndo extends Undo {
 
     /** Marks an object for removal. The transaction holds its lock. */
     public static void mark(UndoLog log, ObjectContext object) {
-        log.begin(1, 0); // An entry with one reference and no primitive value.
+        log.beginEntry(1, 0); // An entry with one reference and no primitive value.
         log.put(object);
-        log.end(REMOVED);
+        log.endEntry(REMOVED);
         object.setRemovedInUnit(true);
     }
 

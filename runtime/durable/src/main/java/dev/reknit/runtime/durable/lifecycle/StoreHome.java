@@ -47,7 +47,7 @@ public abstract class StoreHome implements ObjectHome {
         if (isClosedForGood || (context.isProvisional() && replacesProvisional)) {
             return null;
         }
-        return context.front(); // The application's object, or the proxy of its replicas.
+        return context.proxy(); // The application's object, or the proxy of its replicas.
     }
 
     /**
@@ -70,7 +70,7 @@ public abstract class StoreHome implements ObjectHome {
             }
         } finally {
             if (context.state() == ObjectState.FAILED) { // Frees the identity, so that a later request tries again.
-                durable.store().claims().leave(durable);
+                durable.store().liveObjects().leave(durable);
             }
         }
         if (context.state() == ObjectState.FAILED) { // An earlier recovery has failed, or that of another thread.

@@ -7,7 +7,7 @@ import dev.reknit.runtime.durable.backup.BackupExtension;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
-import dev.reknit.runtime.durable.context.Measures;
+import dev.reknit.runtime.durable.context.ObjectMetrics;
 import dev.reknit.runtime.durable.context.StoreExtension;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
@@ -151,22 +151,22 @@ public final class StoreBean implements StoreMXBean {
 
     @Override
     public long getUnsaved() {
-        return sum(Measures::changes);
+        return sum(ObjectMetrics::changes);
     }
 
     @Override
     public long getCheckpoints() {
-        return sum(Measures::checkpoints);
+        return sum(ObjectMetrics::checkpoints);
     }
 
     @Override
     public long getFailedCheckpoints() {
-        return sum(Measures::failures);
+        return sum(ObjectMetrics::failures);
     }
 
-    private long sum(ToLongFunction<Measures> part) {
+    private long sum(ToLongFunction<ObjectMetrics> part) {
         return store.durables().stream()
-                .map(each -> each.context().measures())
+                .map(each -> each.context().metrics())
                 .mapToLong(part)
                 .sum();
     }
@@ -174,7 +174,7 @@ public final class StoreBean implements StoreMXBean {
     @Override
     public long getLongestPauseNanos() {
         return store.durables().stream()
-                .mapToLong(each -> each.context().measures().longestPauseNanos())
+                .mapToLong(each -> each.context().metrics().longestPauseNanos())
                 .max()
                 .orElse(0);
     }

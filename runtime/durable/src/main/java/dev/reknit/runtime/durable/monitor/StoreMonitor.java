@@ -6,12 +6,12 @@ import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.view.StoreView;
-import dev.reknit.runtime.view.Viewed;
+import dev.reknit.runtime.view.ViewContributor;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Publishes an open store for monitoring: as a {@link StoreView} in its environment, and as a JMX bean. */
-public final class StoreMonitor implements StoreExtension, Viewed {
+public final class StoreMonitor implements StoreExtension, ViewContributor {
     /** The bean is registered after this delay, so that a short-lived application does not load JMX. */
     private static final long BEAN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 

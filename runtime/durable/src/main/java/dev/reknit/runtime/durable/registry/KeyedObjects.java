@@ -4,7 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.commit.ReadSet;
-import dev.reknit.runtime.durable.commit.TransactionUnit;
+import dev.reknit.runtime.durable.commit.OuterTransactionScope;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.KeyConstructors;
@@ -259,7 +259,7 @@ public final class KeyedObjects {
      */
     private Object beingLoaded(Identity identity) {
         DurableObject durable = durables.find(type.store(), identity);
-        Object object = durable == null ? null : durable.context().front();
+        Object object = durable == null ? null : durable.context().proxy();
         if (object == null) {
             throw new IllegalStateException(
                     identity + " is requested by its own factory or constructor. Use new in the factory");
@@ -278,7 +278,7 @@ public final class KeyedObjects {
             if (CheckpointGate.expectsTransactions()
                     && type.joinsTransactions(durables.environment())
                     && !Activation.isActive()) {
-                TransactionUnit.join(removalGate());
+                OuterTransactionScope.join(removalGate());
             }
         }
         AtomicUnit unit = runningUnit(); // Joining a database transaction has begun a unit, if there was none.

@@ -35,7 +35,7 @@ final class References implements StateOwners {
         Identity identity = new Identity(annotation.name().isEmpty() ? type.getName() : annotation.name(), key);
 
         DurableObject target = durables.find(annotation.store(), identity);
-        Object object = target == null ? null : target.context().front(); // The application's object.
+        Object object = target == null ? null : target.context().proxy(); // The application's object.
         if (object == null) {
             object = NestedRecoveries.within(() -> activate(type, identity));
             target = DurableObject.of(object);
@@ -69,7 +69,7 @@ final class References implements StateOwners {
     public boolean takesOver(Object object) {
         DurableObject durable = DurableObject.of(object);
         if (durable == null
-                || durable.context().measures().changes() > 0
+                || durable.context().metrics().changes() > 0
                 || durable.context().store().hasAnythingOf(durable.identity())) {
             return false;
         }

@@ -5,7 +5,7 @@ import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.types.Saveable;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.redundancy.StateTransfer;
 import java.util.Arrays;
@@ -42,7 +42,7 @@ public final class DurableTransfer implements StateTransfer {
             Object self = Objects.requireNonNull(target.object());
             target.unsaved().pending().replaced(); // The whole state has to be saved again.
             image.fill(self);
-            Settling.recovered(self); // Runs the @AfterRecovery methods.
+            AfterRecoveryStep.recovered(self); // Runs the @AfterRecovery methods.
         } finally {
             target.lock().unlock();
         }

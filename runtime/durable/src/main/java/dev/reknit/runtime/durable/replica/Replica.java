@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.state.InstanceLock;
@@ -95,7 +95,7 @@ public final class Replica {
         apart(() -> {
             inSync = false;
             values.add(fill(image));
-            Settling.recovered(self); // Runs the @AfterRecovery methods.
+            AfterRecoveryStep.recovered(self); // Runs the @AfterRecovery methods.
             markInSync();
         });
         return values.get(0);
@@ -124,7 +124,7 @@ public final class Replica {
         apart(() -> {
             inSync = false;
             replayed[0] = replay(initialState);
-            Settling.recovered(self); // Runs the @AfterRecovery methods.
+            AfterRecoveryStep.recovered(self); // Runs the @AfterRecovery methods.
             markInSync();
         });
         return replayed[0];

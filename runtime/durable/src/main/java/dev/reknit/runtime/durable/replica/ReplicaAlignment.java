@@ -6,7 +6,7 @@ import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.redundancy.Aligned;
 import dev.reknit.runtime.redundancy.ReplicaPool;
 import dev.reknit.runtime.state.ChangedObjects;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ final class ReplicaAlignment {
         this.durable = replicas.durable();
         this.log = log;
         this.isJournaled = isJournaled;
-        this.isEnclosed = log.depth() > 1 || log.unit() != null;
+        this.isEnclosed = log.depth() > 1 || log.transaction() != null;
     }
 
     /**
@@ -125,7 +125,7 @@ final class ReplicaAlignment {
      */
     private void logUnsavedChanges() {
         if (!isJournaled && !isEnclosed && durable.store().storage().failure() == null) {
-            durable.calls().beforeCall(log, log.mark());
+            durable.calls().beforeCall(log, log.endPosition());
         }
     }
 
@@ -136,13 +136,13 @@ final class ReplicaAlignment {
     boolean primaryMayRollBack() {
         // The change may be that of a call within one on another object, of this atomic call, or in the undo log.
         return !durable.context().isSettled()
-                || (log.unit() != null && log.unit() == replicas.changedBy())
+                || (log.transaction() != null && log.transaction() == replicas.changedBy())
                 || hasChanged(/* from= */ 0, /* ofPrimary= */ true);
     }
 
     /** Returns whether another durable object was changed since an index of the undo log. */
     boolean hasChangedOthers(int from) {
-        return log.mark() > from && hasChanged(from, /* ofPrimary= */ false);
+        return log.endPosition() > from && hasChanged(from, /* ofPrimary= */ false);
     }
 
     /** Searches the undo log for a write to the primary or, if not {@code ofPrimary}, to another durable object. */
@@ -151,9 +151,9 @@ final class ReplicaAlignment {
         log.changedSince(from, new ChangedObjects() {
             @Override
             public void changed(Object object) {
-                Keeper keeper = Keeper.of(object); // Identifies the durable object of which this is a part.
-                if (keeper != null) {
-                    boolean isOfPrimary = keeper == durable.unsaved().table().keeper();
+                ChangeTracker tracker = ChangeTracker.of(object); // Identifies the durable object of which this is a part.
+                if (tracker != null) {
+                    boolean isOfPrimary = tracker == durable.unsaved().table().changeTracker();
                     found[0] |= isOfPrimary == ofPrimary;
                 }
             }

@@ -12,7 +12,7 @@ import dev.reknit.runtime.event.Fields;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.journal.commands.SameInputs;
 import dev.reknit.runtime.redundancy.ReplicaPool.Round;
-import dev.reknit.runtime.state.Digested;
+import dev.reknit.runtime.state.DigestSelection;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -78,7 +78,7 @@ final class ReplicaCall {
         this.method = method;
         this.arguments = arguments;
         this.log = log;
-        this.undoStart = log.mark();
+        this.undoStart = log.endPosition();
         this.inputs = new SameInputs(durable.journal());
         this.alignment = new ReplicaAlignment(replicas, log, inputs.isJournaled());
         this.round = newRound();
@@ -99,7 +99,7 @@ final class ReplicaCall {
     Object run() throws Throwable {
         ReplicaAttempt answer = replicas.isHot() ? runOnAll() : failOver(runOnPrimary());
         if (answer.keepsChanges() && hasWritten()) {
-            replicas.noteChangedBy(log.unit());
+            replicas.noteChangedBy(log.transaction());
         }
         if (answer.failure() != null) {
             throw answer.failure();
@@ -108,7 +108,7 @@ final class ReplicaCall {
     }
 
     private boolean hasWritten() {
-        return log.mark() != undoStart;
+        return log.endPosition() != undoStart;
     }
 
     /** Notes that a replica calls the proxy, for instance through a listener. Only the primary is allowed to do so. */
@@ -425,7 +425,7 @@ final class ReplicaCall {
 
     /** Runs the call on a standby, with the primary's time and randomness. The caller ends the attempt. */
     ReplicaAttempt runOnStandby(Replica standby, @Nullable Object[] given) {
-        try (SameInputs.Use ignored = inputs.follow(standby.place().journal(), log.unit() != null)) {
+        try (SameInputs.Use ignored = inputs.follow(standby.place().journal(), log.transaction() != null)) {
             return ReplicaAttempt.run(this, standby, given);
         }
     }
@@ -473,7 +473,7 @@ final class ReplicaCall {
         }
         // The commit of a transaction, or of an enclosing call on the object, may include changes that were not
         // repeated.
-        boolean commitsOnlyThisCall = log.unit() == null && durable.lock().getHoldCount() == 1;
+        boolean commitsOnlyThisCall = log.transaction() == null && durable.lock().getHoldCount() == 1;
         drift().repeated(commitsOnlyThisCall);
         REPEATED.addTo(log, durable); // A later rollback marks the primary as diverged.
     }
@@ -482,9 +482,9 @@ final class ReplicaCall {
     private static final class RepeatedUndo extends Undo {
         /** Adds an entry for the current call to an undo log. */
         void addTo(UndoLog log, DurableObject primary) {
-            log.begin(1, 0);
+            log.beginEntry(1, 0);
             log.put(primary);
-            log.end(this);
+            log.endEntry(this);
         }
 
         @Override
@@ -496,7 +496,7 @@ final class ReplicaCall {
 
         /** This entry contributes to no hash of a call's writes. */
         @Override
-        protected boolean isIn(Digested which) {
+        protected boolean isIn(DigestSelection which) {
             return false;
         }
 

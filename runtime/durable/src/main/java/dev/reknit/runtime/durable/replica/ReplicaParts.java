@@ -13,7 +13,7 @@ import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.compare.EffectFingerprints;
 import dev.reknit.runtime.journal.commands.OrderedCalls;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -57,8 +57,8 @@ final class ReplicaParts implements ObjectTable.Listener {
         table.allow(types);
     }
 
-    Keeper keeper() {
-        return table.keeper();
+    ChangeTracker changeTracker() {
+        return table.changeTracker();
     }
 
     EffectFingerprints fingerprints() {
@@ -104,7 +104,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     private long writeAll(GraphEncoding encoding) {
         long root = encoding.root(self);
         encoding.finish();
-        table.letGo(); // Makes the table's references weak.
+        table.release(); // Makes the table's references weak.
         changed = ChangedParts.nothing();
         return root;
     }
@@ -118,7 +118,7 @@ final class ReplicaParts implements ObjectTable.Listener {
             if (!OrderedCalls.isValue(each)) {
                 // One mutable argument suffices to encode the whole array, once.
                 long unused = new GraphEncoding(table, NOWHERE).root(arguments);
-                table.letGo(); // Makes the table's references weak.
+                table.release(); // Makes the table's references weak.
                 return;
             }
         }
@@ -151,7 +151,7 @@ final class ReplicaParts implements ObjectTable.Listener {
             return true;
         }
         if (object instanceof Marked marked) {
-            return keeper().keeps(marked) || table.isKnown(object);
+            return changeTracker().keeps(marked) || table.isKnown(object);
         }
         if (!changed.isEmpty()) {
             UndoLog.apart(this::addNewPartsToTable);
@@ -163,7 +163,7 @@ final class ReplicaParts implements ObjectTable.Listener {
         try {
             if (changed.isKnown()) { // Otherwise any part may have changed.
                 changed.writeTo(new GraphEncoding(table, NOWHERE), /* keepsOrder= */ true);
-                table.letGo(); // Makes the table's references weak.
+                table.release(); // Makes the table's references weak.
             } else {
                 watchAll();
             }
@@ -183,7 +183,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     public void written(Object object) {
         Marked marked = (Marked) object;
         // Keep watching the object, so that the next write is detected too.
-        boolean unused = keeper().keep(marked, keeper().number(marked));
+        boolean unused = changeTracker().keep(marked, changeTracker().number(marked));
         if (InstanceLock.of(self).isHeldByCurrentThread()) {
             return;
         }

@@ -58,7 +58,7 @@ public final class ReplicaSet implements ObjectExtension {
     private static final String STANDBY =
             "this replica is a standby. Call the object that new has returned; do not hand out this, or lambdas that use it";
 
-    private final Object front;
+    private final Object proxy;
     private final List<Replica> all;
     /** Whether the standbys are hot, warm or cold. */
     private final Standby standbyKind;
@@ -94,7 +94,7 @@ public final class ReplicaSet implements ObjectExtension {
     private long unamortizedBytes;
 
     public ReplicaSet(Object front, List<Replica> all, Redundant annotation, ReplicaPool pool) {
-        this.front = front;
+        this.proxy = front;
         this.all = all;
         this.standbyKind = annotation.standby();
         this.votes = annotation.strategy() == Strategy.VOTE;
@@ -109,8 +109,8 @@ public final class ReplicaSet implements ObjectExtension {
      * @throws IllegalStateException if the replicas share a mutable object
      */
     public void begin(DurableObject durable) {
-        ((Tracked) front).reknit$lock(lock);
-        durable.context().replicatedBehind(this::front);
+        ((Tracked) proxy).reknit$lock(lock);
+        durable.context().replicatedBehind(this::proxy);
         durable.context().extend(this);
         primary.occupy(durable);
         copier = new ValueCopier(durable.context().types());
@@ -235,7 +235,7 @@ public final class ReplicaSet implements ObjectExtension {
         if (log != null && lock.isHeldByCurrentThread()) {
             return callInScope(method, arguments, log);
         }
-        Scope scope = method.attempts().open(front, null);
+        Scope scope = method.attempts().open(proxy, null);
         Object result;
         try {
             result = callInScope(method, arguments, scope.log());
@@ -277,10 +277,10 @@ public final class ReplicaSet implements ObjectExtension {
     Object invoke(Replica replica, ReplicaMethod method, @Nullable Object[] arguments) throws Throwable {
         @Nullable Object[] passed = arguments.clone();
         for (int i = 0; i < passed.length; i++) {
-            passed[i] = passed[i] == front ? replica.self() : passed[i];
+            passed[i] = passed[i] == proxy ? replica.self() : passed[i];
         }
         Object result = method.body().invoke(replica.self(), passed);
-        return result == replica.self() ? front : result;
+        return result == replica.self() ? proxy : result;
     }
 
     /** Swaps the places of the primary and a standby. The caller holds the locks of both. */
@@ -320,7 +320,7 @@ public final class ReplicaSet implements ObjectExtension {
     boolean isLarge() {
         return durable().unsaved().table().last()
                         + durable().journal().calls()
-                        + durable().context().measures().changes()
+                        + durable().context().metrics().changes()
                 > MAX_CHEAP_PARTS_AND_CALLS;
     }
 
@@ -358,8 +358,8 @@ public final class ReplicaSet implements ObjectExtension {
         changedBy = unit;
     }
 
-    public Object front() {
-        return front;
+    public Object proxy() {
+        return proxy;
     }
 
     public Replica primary() {

@@ -6,7 +6,7 @@ import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
-import dev.reknit.runtime.durable.lifecycle.Collector;
+import dev.reknit.runtime.durable.lifecycle.ReachabilityCheck;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
@@ -65,7 +65,7 @@ public final class ReplicatedHome implements ObjectHome {
             store.vacate(member); // Lets the holder go if its object was removed, or if nothing else refers to it.
             // Runs the garbage collector, in case the holder is unreachable. If the holder stays, join() throws.
             if (identity.key() != null) {
-                boolean unused = Collector.hasTaken(() -> store.replica(member) == null);
+                boolean unused = ReachabilityCheck.hasTaken(() -> store.replica(member) == null);
             }
         }
     }
@@ -104,7 +104,7 @@ public final class ReplicatedHome implements ObjectHome {
                 durable.listen(formerNames);
                 durable.recover(object.self());
                 durable.close();
-                durable.unsaved().table().keeper().retire(); // The replicated object may now track the parts.
+                durable.unsaved().table().changeTracker().retire(); // The replicated object may now track the parts.
             }
         } finally {
             local.close();

@@ -22,7 +22,7 @@ import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.commands.OrderedCalls;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.ReplicatedStore;
@@ -229,21 +229,21 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     public void release() {
         rejectChanges(); // Waits for readers, and detects a deadlock with a reader.
         store.leave(this);
-        ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
+        ClosedParts.mark(self, parts.changeTracker()); // Later writes to these parts are reported as lost.
         close("was released; construct another object, which gets the current state");
     }
 
     /** Rejects all further calls. */
     void close(String why) {
         whyClosed = identity + " " + why;
-        parts.keeper().retire(); // Another object may now track the parts.
+        parts.changeTracker().retire(); // Another object may now track the parts.
     }
 
     @Override
     public void removed() {
         whyClosed = identity + " was removed; construct another object";
         // The state is gone, so no part is flagged as it is in release(), and no later write is reported as lost.
-        parts.keeper().endFinalState();
+        parts.changeTracker().endFinalState();
     }
 
     /** An object that was obtained by key starts again with a {@link #newState} if another member removes it. */
@@ -357,15 +357,15 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     public void settled() {}
 
     @Override
-    public void takenBack() {}
+    public void rolledBack() {}
 
     /**
      * Returns null outside of journaled calls: objects that a read creates, such as a copy for its caller, are not
      * state.
      */
     @Override
-    public @Nullable Keeper keeper() {
-        return isExecuting ? parts.keeper() : null;
+    public @Nullable ChangeTracker changeTracker() {
+        return isExecuting ? parts.changeTracker() : null;
     }
 
     @Override
@@ -502,12 +502,12 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             image.check(types);
             GraphDecoding decoding = new GraphDecoding(types);
             image.records().forEach(decoding::record);
-            ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
+            ClosedParts.mark(self, parts.changeTracker()); // Later writes to these parts are reported as lost.
             fill(decoding, image);
             decoding.loader().finals().discarded().forEach(this::reportReplaced);
             stateBytes = state.length;
             // Retire the keeper only now: filling the parts of a retired keeper is reported as a lost write.
-            parts.keeper().retire();
+            parts.changeTracker().retire();
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();
             parts.fingerprints().loadLabels(image.labels(), decoding);

@@ -18,8 +18,8 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.UnitRecord;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Nanos;
 import java.io.IOException;
@@ -70,7 +70,7 @@ public final class LiveRestore {
         this.moment = moment;
         known.put(
                 target.identity(),
-                new Alive(target, Objects.requireNonNull(target.context().front())));
+                new Alive(target, Objects.requireNonNull(target.context().proxy())));
     }
 
     /** Restores the objects; null if calls keep one of them busy, so that the writer should do other tasks first. */
@@ -214,8 +214,8 @@ public final class LiveRestore {
                                 + (each.last() + 1)
                                 + ". Choose a later moment, or stop the application and use reknit restore");
             }
-            DurableObject durable = store.claims().alive(identity);
-            Object self = durable == null ? null : durable.context().front();
+            DurableObject durable = store.liveObjects().alive(identity);
+            Object self = durable == null ? null : durable.context().proxy();
             if (durable == null || self == null) {
                 absent.add(identity);
             } else {
@@ -249,7 +249,7 @@ public final class LiveRestore {
             for (int i = 0; i < states.size(); i++) {
                 objects.get(i).become(states.get(i));
             }
-            UnitRecord unit = ObjectImport.restoring(
+            TransactionRecord unit = ObjectImport.restoring(
                     objects.stream().map(RestoredObject::prepare).toList());
             position = store.storage().append(RecordType.UNIT, unit::write, Durability.ASYNC);
             store.index().unit(position, unit);

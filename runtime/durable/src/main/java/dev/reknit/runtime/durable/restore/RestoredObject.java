@@ -11,11 +11,11 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.journal.ReplayListener;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,18 +104,18 @@ final class RestoredObject implements ReplayListener {
     private void runAfterRecovery() {
         durable.journal().close("it is being restored");
         try {
-            Settling.recovered(self);
+            AfterRecoveryStep.recovered(self);
         } finally {
             durable.journal().open();
         }
     }
 
     /** Writes the restored state, which takes effect once its transaction is in the journal. */
-    UnitRecord.Part prepare() {
+    TransactionRecord.Part prepare() {
         EncodedCheckpoint encoded = encodeWholeState();
         past = encoded;
         position = CheckpointAppender.append(durable.context(), encoded, /* ofUnit= */ true);
-        return new UnitRecord.Part(durable.log().number(), position);
+        return new TransactionRecord.Part(durable.log().number(), position);
     }
 
     /** Completes the restore, once its transaction is in the journal. */

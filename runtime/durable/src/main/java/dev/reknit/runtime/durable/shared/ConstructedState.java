@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.shared;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.jdk.Views;
@@ -174,7 +174,7 @@ final class ConstructedState {
 
     /** Returns whether a class has {@code @AfterRecovery} methods, which may rebuild its caches. */
     static boolean hasAfterRecovery(Class<?> type) {
-        return Settling.of(type).hasCallbacks();
+        return AfterRecoveryStep.of(type).hasCallbacks();
     }
 
     // ---- finding the parts

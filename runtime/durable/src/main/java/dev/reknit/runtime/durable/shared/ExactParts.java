@@ -11,7 +11,7 @@ import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.Residence;
+import dev.reknit.runtime.state.CrossProcessLock;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * discarded, and the reload restores the stored state. It replaces a part that a comparison has found, so the editor
  * keeps an outdated one, which no call can store.
  *
- * <p>Reflection bypasses the barriers, and an {@linkplain dev.reknit.runtime.encoding.write.Audit audit} of all woven parts
+ * <p>Reflection bypasses the barriers, and an {@linkplain dev.reknit.runtime.encoding.write.ReflectiveWriteScan audit} of all woven parts
  * is too expensive for each call. So a part is compared whenever it could reach the store: before a call first changes
  * or copies it, and before a checkpoint. To undo an edit early, each lock also audits a small state, or else the last
  * result that a query has returned.
@@ -73,7 +73,7 @@ final class ExactParts {
 
     /** Guards the state that is about to be loaded. */
     void guard() {
-        Residence.Guard check = new Residence.Guard() {
+        CrossProcessLock.Guard check = new CrossProcessLock.Guard() {
             @Override
             public @Nullable Object owner() {
                 return isInitialized && !copy.hasEnded() ? copy.self : null;
@@ -91,7 +91,7 @@ final class ExactParts {
         };
         checks[1] = checks[0];
         checks[0] = check;
-        Residence.guardWrites(state().table().keeper(), check);
+        CrossProcessLock.guardWrites(state().table().changeTracker(), check);
     }
 
     private void check(Object part) {
@@ -228,9 +228,9 @@ final class ExactParts {
 
     /** Returns a hash of the parts that a transaction has changed so far. */
     long hashOfChanges(UndoLog log) {
-        log.beforeRepeatable(); // Adds the entries for the writes of unwoven code.
+        log.beforeReplayable(); // Adds the entries for the writes of unwoven code.
         List<Object> parts = state().having(WrittenObjects.since(log, 0));
-        return parts.stream().mapToLong(state().table()::print).sum();
+        return parts.stream().mapToLong(state().table()::fingerprint).sum();
     }
 
     /** Returns an edited part among some suspects. If there is none, dismisses them all. */

@@ -14,7 +14,7 @@ import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.LiveParts;
@@ -372,7 +372,7 @@ final class ObjectCopy {
         loading = next;
         image.discard();
         former.end("another process has changed it, so it was reloaded. Change it only through its methods");
-        former.store().claims().leave(former);
+        former.store().liveObjects().leave(former);
     }
 
     /**
@@ -412,7 +412,7 @@ final class ObjectCopy {
     private void replaceDurable(DurableObject former, DurableObject successor, DurableStore store) {
         successor.context().extend(extension);
         successor.origin().succeed(former.origin());
-        store.claims().claim(successor);
+        store.liveObjects().claim(successor);
         durable = successor;
         exact.guard();
         isPristine = false; // Stays cleared if the reload fails after it has begun to change the object.
@@ -424,11 +424,11 @@ final class ObjectCopy {
      * @param initial the state of a newly constructed object, if the store has none; otherwise null
      */
     private void refill(DurableObject former, DurableObject successor, @Nullable StateImage initial) {
-        ClosedParts.refill(self, former.unsaved().table().keeper(), () -> {
+        ClosedParts.refill(self, former.unsaved().table().changeTracker(), () -> {
             constructed.resetForReload();
             if (initial != null) {
                 initial.fill(self);
-                Settling.recovered(self); // Runs the @AfterRecovery methods.
+                AfterRecoveryStep.recovered(self); // Runs the @AfterRecovery methods.
             }
             successor.recover(self);
         });
@@ -624,7 +624,7 @@ final class ObjectCopy {
         try {
             ended = true;
             durable.context().fenceAndClose(why);
-            durable.store().claims().leave(durable);
+            durable.store().liveObjects().leave(durable);
         } finally {
             lock.unlock();
         }

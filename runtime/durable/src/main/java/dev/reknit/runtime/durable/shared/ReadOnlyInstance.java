@@ -6,7 +6,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -48,7 +48,7 @@ final class ReadOnlyInstance {
             recovery.load();
             var unused = recovery.replay();
             if (ObjectCopy.isSaved(reader)) {
-                Settling.recovered(instance); // Runs the @AfterRecovery methods.
+                AfterRecoveryStep.recovered(instance); // Runs the @AfterRecovery methods.
             }
         } finally {
             reader.end("it is a copy for reading. Change the object that Checkpoints.get returns");

@@ -11,9 +11,9 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.Residence;
+import dev.reknit.runtime.state.CrossProcessLock;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * {@code transaction.outer()} is the application's own database transaction, if that has locked the rows; this class
  * never commits it.
  */
-final class SharedCall implements Residence.Completion {
+final class SharedCall implements CrossProcessLock.Completion {
     /** The number of instances open on this thread. Running a factory, or saving a referenced object, nests one. */
     private static final ThreadLocal<int[]> OPEN_COUNT = ThreadLocal.withInitial(() -> new int[1]);
 
@@ -74,17 +74,17 @@ final class SharedCall implements Residence.Completion {
 
     /** Returns the instance for this thread's outermost call. The outermost call completes the instance. */
     static SharedCall ofThread() {
-        if (Residence.Completion.current() instanceof SharedCall running) {
+        if (CrossProcessLock.Completion.current() instanceof SharedCall running) {
             return running;
         }
         SharedCall begun = new SharedCall(AtomicUnit.current());
-        Residence.Completion.set(begun);
+        CrossProcessLock.Completion.set(begun);
         return begun;
     }
 
     /** Returns this thread's transaction in a store; null if it has none. */
     static @Nullable Transaction running(VersionedStore store) {
-        Rows rows = Residence.Completion.current() instanceof SharedCall call ? call.find(store) : null;
+        Rows rows = CrossProcessLock.Completion.current() instanceof SharedCall call ? call.find(store) : null;
         return rows == null ? null : rows.transaction;
     }
 
@@ -131,7 +131,7 @@ final class SharedCall implements Residence.Completion {
         List<Object> written = WrittenObjects.since(log, from);
         boolean rejectsReplaced = written.stream().anyMatch(this::wasReplaced) && mayHoldSuccessor(log, from);
         for (Object part : written) {
-            boolean isOutdated = Keeper.isOrphan(part) || (rejectsReplaced && wasReplaced(part));
+            boolean isOutdated = ChangeTracker.isOrphan(part) || (rejectsReplaced && wasReplaced(part));
             if (isOutdated && !isInLockedObject(part)) {
                 throw outdatedPart(part);
             }

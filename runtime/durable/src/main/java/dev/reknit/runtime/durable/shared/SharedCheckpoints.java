@@ -99,7 +99,7 @@ final class SharedCheckpoints {
             default -> {
                 if (evenIfUnchanged
                         || reason == CheckpointReason.LOG_SIZE
-                        || durable.context().measures().changes() > 0
+                        || durable.context().metrics().changes() > 0
                         || durable.unsaved().mayHaveChanged()) {
                     shared.lockedAndAudited(limitNanos, () -> writeFile(reason, evenIfUnchanged));
                 }

@@ -42,7 +42,7 @@ import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.StoreView;
-import dev.reknit.runtime.view.Viewed;
+import dev.reknit.runtime.view.ViewContributor;
 import java.lang.ref.Cleaner;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -82,7 +82,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each store knows only its own claim, so this class ensures that an identity does not have two copies, or both a
  * copy and an owned object. It checks that under the identity's lock in {@link #identityLocks}.
  */
-public final class SharedHome extends StoreHome implements Viewed {
+public final class SharedHome extends StoreHome implements ViewContributor {
     private static final int THREADS = 16;
 
     /** Uses a thread of the JDK, which does not retain the runtime's class loader. */
@@ -241,7 +241,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 if (!makeWayFor(durable) || ownedObjects.containsKey(identity)) {
                     return false;
                 }
-                objectStore.claims().claim(durable); // Succeeds at once, since this store is new.
+                objectStore.liveObjects().claim(durable); // Succeeds at once, since this store is new.
                 copies.put(identity, new SharedObject(this, versioned, subject, durable, image));
                 checkOpen(identity); // A concurrent close() may have missed the new entry.
                 return true;
@@ -376,7 +376,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         boolean isFree = withIdentityLock(identity, () -> makeWayFor(durable));
         // The claim may wait until an earlier instance is saved or deleted, so it is made outside of the identity's
         // lock. The entry in ownedObjects keeps copies out meanwhile.
-        Identity conflict = isFree ? objectStore.claims().claim(durable) : identity;
+        Identity conflict = isFree ? objectStore.liveObjects().claim(durable) : identity;
         Owned current = ownedObjects.get(identity);
         if (conflict == null && current != null) {
             current.cleanups.add(COLLECTED.register(object.self(), releaseTask(identity)));
@@ -509,7 +509,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             Owned known = ownedObjects.get(identity);
             for (DurableObject each : known == null ? List.<DurableObject>of() : known.store.durables()) {
                 each.delete();
-                each.store().claims().leave(each);
+                each.store().liveObjects().leave(each);
             }
         } while (!withIdentityLock(identity, () -> deleteIfUnused(identity)));
     }
@@ -554,7 +554,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     @Override
     public @Nullable DurableObject find(Identity identity) {
         Owned known = ownedObjects.get(identity);
-        DurableObject alive = known == null ? null : known.store.claims().alive(identity);
+        DurableObject alive = known == null ? null : known.store.liveObjects().alive(identity);
         SharedObject shared = alive == null ? liveCopy(identity) : null;
         return shared == null ? alive : shared.copy().durable();
     }

@@ -29,7 +29,7 @@ import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ReadLog;
-import dev.reknit.runtime.state.Residence;
+import dev.reknit.runtime.state.CrossProcessLock;
 import dev.reknit.runtime.state.TouchLog;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
@@ -68,7 +68,7 @@ import org.jspecify.annotations.Nullable;
  * deliveries use it, so nothing reaches the database without the row lock. Getters and read-only calls lock no row.
  *
  * <p>The rest of the runtime sees only this class, through one interface for each role; the section comments name them.
- * {@link MovableObject} extends {@link Residence}, which the object's lock calls. This class delegates to an {@link
+ * {@link MovableObject} extends {@link CrossProcessLock}, which the object's lock calls. This class delegates to an {@link
  * ObjectCopy}, which holds and updates the state in memory; to {@link CommittedReads}, which runs getters; and to
  * {@link SharedCheckpoints}.
  */
@@ -118,10 +118,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         this.reads = new CommittedReads(store, subject, this, self, copy);
         this.background = new BackgroundWork(copy, store.timeoutNanos());
         this.checkpoints = new SharedCheckpoints(home, this, lock, copy, background);
-        lock.residence(this); // From now on, calls take the lock through enter or enterToRead.
+        lock.crossProcessLock(this); // From now on, calls take the lock through enter or enterToRead.
     }
 
-    // ---- locking the row (Residence)
+    // ---- locking the row (CrossProcessLock)
 
     /**
      * Locks the row and the object, and updates the copy.
@@ -159,7 +159,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
         copy.confirmLookups(earlierLookups);
         if (!copy.hasEnded()) { // The update may have found that the object was removed.
-            if (Residence.Completion.current() == call) { // Not for the runtime's own work.
+            if (CrossProcessLock.Completion.current() == call) { // Not for the runtime's own work.
                 copy.exact.beforeCall();
             }
             SharedCall.Rows callRows = call.in(store);
@@ -172,11 +172,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     /** Tries to lock the rows of the leading objects of this store in one statement. Returns how many it handled. */
     @Override
-    public int reserve(List<Residence> objects, long limitNanos) {
+    public int reserve(List<CrossProcessLock> objects, long limitNanos) {
         List<SharedObject> together = new ArrayList<>(objects.size());
         List<Subject> subjects = new ArrayList<>(objects.size());
         List<Image> images = new ArrayList<>(objects.size());
-        for (Residence each : objects) {
+        for (CrossProcessLock each : objects) {
             if (!(each instanceof SharedObject shared && shared.store == store && !shared.copy.hasEnded())) {
                 break;
             }

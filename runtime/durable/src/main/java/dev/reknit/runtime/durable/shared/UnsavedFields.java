@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.durable.Outbox;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
@@ -57,7 +57,7 @@ final class UnsavedFields {
 
     private UnsavedFields(Class<?> type) {
         this.type = type;
-        for (Class<?> each = GeneratedClasses.bean(type); Settling.hasSavedFields(each); each = each.getSuperclass()) {
+        for (Class<?> each = GeneratedClasses.bean(type); AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
             Instances.fieldsOf(each).forEach(this::add);
         }
     }

@@ -11,7 +11,7 @@ import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
@@ -313,7 +313,7 @@ public final class EffectFingerprints {
          * labels, so such an object is hashed whenever any of the copies differs.
          */
         @Override
-        public void copied(Several all) {
+        public void copied(UndoGroup all) {
             List<Object> differing = new ArrayList<>(0);
             all.forEachChanged(differing::add);
             differing.forEach(this::changed);

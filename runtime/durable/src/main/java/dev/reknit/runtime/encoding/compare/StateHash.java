@@ -163,7 +163,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
         private long ofPrimitives(int slot) {
             CRC32C checksum = new CRC32C();
             add(stored.input(slot), checksum);
-            stored.pieces(slot).forEach(each -> add(stored.input(each), checksum));
+            stored.chunks(slot).forEach(each -> add(stored.input(each), checksum));
             return Digest.mix(1, checksum.getValue());
         }
 

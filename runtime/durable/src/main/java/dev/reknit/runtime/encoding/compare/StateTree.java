@@ -11,7 +11,7 @@ import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Chunk;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import java.util.ArrayList;
@@ -143,7 +143,7 @@ public final class StateTree {
     private Map<StateNode, StateNode> allEntries(int slot, ByteInput in) {
         Map<StateNode, StateNode> entries = new LinkedHashMap<>();
         entries(in, entries);
-        for (Piece each : stored.pieces(slot)) {
+        for (Chunk each : stored.chunks(slot)) {
             applyToMap(each, entries);
         }
         return entries;
@@ -157,9 +157,9 @@ public final class StateTree {
     }
 
     /** Applies a piece that follows the stored bytes of a map: either more entries, or changes by key. */
-    private void applyToMap(Piece piece, Map<StateNode, StateNode> to) {
-        ByteInput in = stored.input(piece);
-        if (piece.kind() == DescriptorTable.MORE) {
+    private void applyToMap(Chunk chunk, Map<StateNode, StateNode> to) {
+        ByteInput in = stored.input(chunk);
+        if (chunk.kind() == DescriptorTable.MORE) {
             entries(in, to);
             return;
         }
@@ -179,7 +179,7 @@ public final class StateTree {
         List<StateNode> elements = new ArrayList<>();
         elements(type, in, elements);
         Set<StateNode> asSet = null; // Created by the first change by key.
-        for (Piece each : stored.pieces(slot)) {
+        for (Chunk each : stored.chunks(slot)) {
             if (each.kind() == DescriptorTable.MORE) {
                 elements(type, stored.input(each), elements);
             } else {

@@ -3,7 +3,7 @@ package dev.reknit.runtime.encoding.jdk;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer.Basis;
 import dev.reknit.runtime.encoding.serializer.Serializer;
-import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.state.collections.ViewAccess;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -33,7 +33,7 @@ final class BlockingQueues {
                         (queue, to) -> {
                             to.putInt(capacity(queue));
                             // Fairness has no getter, so find the lock among the queue's serialized fields.
-                            to.putBoolean(Shown.by(queue).stream()
+                            to.putBoolean(ViewAccess.by(queue).stream()
                                     .anyMatch(each -> each instanceof ReentrantLock lock && lock.isFair()));
                         },
                         (from, size) -> new ArrayBlockingQueue<>(takeCapacity(from), from.takeBoolean())),

@@ -5,7 +5,7 @@ import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
-import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.state.collections.ViewAccess;
 import java.lang.invoke.SerializedLambda;
 import java.util.Collections;
 import java.util.Comparator;
@@ -52,7 +52,7 @@ final class Comparators {
         if (order.getClass() == REVERSED) {
             return order.reversed();
         }
-        List<Object> serializedFields = Shown.by(order);
+        List<Object> serializedFields = ViewAccess.by(order);
         return serializedFields.isEmpty() ? null : serializedFields.get(0);
     }
 

@@ -5,7 +5,7 @@ import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer.Basis;
 import dev.reknit.runtime.encoding.serializer.Serializer;
-import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.state.collections.ViewAccess;
 import java.math.MathContext;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -119,7 +119,7 @@ final class OtherValues {
     private static @Nullable Object defaults(Properties properties) {
         Properties empty = (Properties) properties.clone();
         empty.clear();
-        return Shown.by(empty).stream()
+        return ViewAccess.by(empty).stream()
                 .filter(Properties.class::isInstance)
                 .findFirst()
                 .orElse(null);

@@ -7,7 +7,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
-import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.state.collections.ViewAccess;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -152,7 +152,7 @@ public final class Views extends Serializer {
     /** Returns the backing collection, which is the first field in the serialized form of a view, or its stand-in. */
     @Override
     public Object shown(Object view) {
-        Object backing = Shown.by(view).get(0);
+        Object backing = ViewAccess.by(view).get(0);
         // The serialized form has only a proxy in place of a collection of List.of and the like.
         boolean isProxy = backing.getClass().getName().equals("java.util.CollSer");
         if (isProxy) {

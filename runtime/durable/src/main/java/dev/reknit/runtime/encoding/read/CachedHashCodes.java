@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;
@@ -19,7 +19,7 @@ final class CachedHashCodes {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             List<Field> candidates = new ArrayList<>();
-            for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
+            for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
                 OpenPackages.share(each);
                 for (Field field : each.getDeclaredFields()) {
                     if (isMutableInteger(field) && FieldsSerializer.isDropped(field, type)) {

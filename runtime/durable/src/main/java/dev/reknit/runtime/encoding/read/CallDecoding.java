@@ -66,7 +66,7 @@ public final class CallDecoding {
     /** Returns the {@linkplain CallEncoding#note note} of a call, or an empty string. Decodes no argument. */
     public String note(byte[] bytes, int from, CallShape stored) {
         ByteInput in = new ByteInput(bytes, from, bytes.length);
-        loader.stored().scan().fields(stored.descriptor(), in, /* numbers= */ null);
+        loader.stored().valueSkipper().fields(stored.descriptor(), in, /* numbers= */ null);
         while (!in.atEnd()) {
             long number = in.number();
             int type = in.count();

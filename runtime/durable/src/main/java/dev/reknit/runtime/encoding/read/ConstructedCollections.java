@@ -85,7 +85,7 @@ final class ConstructedCollections {
             return slot;
         }
         List<Long> behind = new ArrayList<>(1);
-        stored.scan().object(stored, slot, behind::add);
+        stored.valueSkipper().object(stored, slot, behind::add);
         boolean isSameFamily = behind.size() == 1 && isMap(stored.slot(behind.get(0))) == isMap(slot);
         return isSameFamily ? backing(stored.slot(behind.get(0))) : slot;
     }
@@ -114,9 +114,9 @@ final class ConstructedCollections {
     /** Counts the elements of a saved collection, without its changes by key. */
     private int savedSize(int slot) {
         ByteInput in = stored.atFields(slot);
-        stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
+        stored.valueSkipper().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
         int size = skipElements(in);
-        for (StoredGraph.Piece each : stored.pieces(slot)) {
+        for (StoredGraph.Chunk each : stored.chunks(slot)) {
             size += each.kind() == DescriptorTable.MORE ? skipElements(stored.input(each)) : 0;
         }
         return size;
@@ -126,7 +126,7 @@ final class ConstructedCollections {
     private int skipElements(ByteInput in) {
         int count = 0;
         for (; !in.atEnd(); count++) {
-            stored.scan().skip('L', in, /* numbers= */ null);
+            stored.valueSkipper().skip('L', in, /* numbers= */ null);
         }
         return count;
     }

@@ -15,7 +15,7 @@ import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -161,7 +161,7 @@ public final class ConstructedObjects {
         }
         Field field = StaticFields.holding(existing, root);
         if (field != null && !statics.containsKey(field) && fixedParts.reachesMutable(number)) {
-            statics.put(field, Verification.watch(existing));
+            statics.put(field, VerificationMode.watch(existing));
         }
     }
 

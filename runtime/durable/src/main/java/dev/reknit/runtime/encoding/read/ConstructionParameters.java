@@ -126,7 +126,7 @@ final class ConstructionParameters {
     /** Advances over a value, and returns an input that has only that value. */
     private ByteInput takeValue(char letter, ByteInput in) {
         int start = in.at;
-        stored.scan().skip(letter, in, /* numbers= */ null);
+        stored.valueSkipper().skip(letter, in, /* numbers= */ null);
         return new ByteInput(in.bytes, start, in.at);
     }
 

@@ -105,7 +105,7 @@ final class ConvertedCollections {
         }
 
         List<Long> neededToCreate = new ArrayList<>();
-        stored.scan().neededToCreate(stored.typeOf(slot), stored.atFields(slot), neededToCreate::add);
+        stored.valueSkipper().neededToCreate(stored.typeOf(slot), stored.atFields(slot), neededToCreate::add);
         // An immutable collection is created from its elements. Objects among them may be too incomplete to be hashed
         // yet.
         boolean wouldHashObjects = toSet && !neededToCreate.isEmpty();

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -10,7 +10,7 @@ import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Chunk;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import java.util.ArrayDeque;
@@ -136,20 +136,20 @@ final class DeferredContents {
         StateReader reader = loader.reader;
         Object made = Objects.requireNonNull(slots.objects[slot]);
         Serializer serializer = loader.serializerFor(slot, made);
-        List<Piece> pieces = stored.pieces(slot);
+        List<Chunk> chunks = stored.chunks(slot);
         int added = count;
         ListOfKeys keys = null;
         // The contents of a removed field's collection may have unknown classes.
         loader.setLenient(loader.isLenient(slot));
         StateReader.Place place = reader.leave(); // The reader returns to this position after each piece.
-        for (int i = firstPiece; i < pieces.size(); i++) {
-            Piece piece = i == OWN_RECORD
-                    ? new Piece(DescriptorTable.MORE, slots.parts[slot], at, slots.ends[slot])
-                    : pieces.get(i);
+        for (int i = firstPiece; i < chunks.size(); i++) {
+            Chunk chunk = i == OWN_RECORD
+                    ? new Chunk(DescriptorTable.MORE, slots.parts[slot], at, slots.ends[slot])
+                    : chunks.get(i);
             reader.enter(
-                    stored.part(piece.part()), i == firstPiece ? at : piece.from(), piece.to(), /* slotOfObject= */ -1);
+                    stored.part(chunk.part()), i == firstPiece ? at : chunk.from(), chunk.to(), /* slotOfObject= */ -1);
             reader.begin(StoredClass.NONE); // Contents have no fields.
-            if (piece.kind() == DescriptorTable.MORE) {
+            if (chunk.kind() == DescriptorTable.MORE) {
                 added = addElements(slot, made, serializer, added);
             } else if (!reader.mustWaitForChanges(stored.typeOf(slot).descriptor)) {
                 // A final field that held a set may hold a list now. Its changes by key go through a temporary set.
@@ -271,20 +271,20 @@ final class DeferredContents {
     /** Collects the slots of the keys that a waiting collection has yet to receive. */
     private void collectRemainingKeys(Waiting next, List<Integer> to) {
         Descriptor type = stored.typeOf(next.slot).descriptor;
-        List<Piece> pieces = stored.pieces(next.slot);
-        for (int i = next.piece; i < pieces.size(); i++) {
-            ByteInput in = i == OWN_RECORD ? stored.input(next.slot) : stored.input(pieces.get(i));
+        List<Chunk> chunks = stored.chunks(next.slot);
+        for (int i = next.piece; i < chunks.size(); i++) {
+            ByteInput in = i == OWN_RECORD ? stored.input(next.slot) : stored.input(chunks.get(i));
             if (i == next.piece) {
                 in.at = next.at;
             }
-            boolean areChanges = i != OWN_RECORD && pieces.get(i).kind() == DescriptorTable.CHANGES;
-            stored.scan().keys(type, areChanges, in, number -> to.add(stored.slot(number)));
+            boolean areChanges = i != OWN_RECORD && chunks.get(i).kind() == DescriptorTable.CHANGES;
+            stored.valueSkipper().keys(type, areChanges, in, number -> to.add(stored.slot(number)));
         }
     }
 
     /** Collects the slots of all objects that an object refers to. */
     private void collectReferences(int slot, List<Integer> to) {
-        stored.scan().object(stored, slot, number -> to.add(stored.slot(number)));
+        stored.valueSkipper().object(stored, slot, number -> to.add(stored.slot(number)));
     }
 
     /** Adds the remaining contents of a collection, and loads the objects that this has created. */
@@ -379,7 +379,7 @@ final class DeferredContents {
         boolean any = false;
         for (int slot = 0; slot < stored.slots().count(); slot++) {
             Object made = stored.slots().objects[slot];
-            if (made != null && Settling.concerns(made) && !constructed.get(slot) && loader.isNew(slot)) {
+            if (made != null && AfterRecoveryStep.concerns(made) && !constructed.get(slot) && loader.isNew(slot)) {
                 any |= CachedHashCodes.clear(made);
             }
         }
@@ -423,7 +423,7 @@ final class DeferredContents {
         Object made = Objects.requireNonNull(stored.slots().objects[slot]);
         loader.serializerFor(slot, made).clear(made);
         ByteInput in = stored.atFields(slot);
-        stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
+        stored.valueSkipper().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
         return in.at;
     }
 }

@@ -112,8 +112,8 @@ final class EagerObjects {
         List<Integer> parts = new ArrayList<>();
         Descriptor type = stored.typeOf(slot).descriptor;
         ByteInput in = stored.atFields(slot);
-        stored.scan().fields(type, in, each -> parts.add(stored.slot(each)));
-        stored.scan().keys(type, /* changes= */ false, in, each -> parts.add(stored.slot(each)));
+        stored.valueSkipper().fields(type, in, each -> parts.add(stored.slot(each)));
+        stored.valueSkipper().keys(type, /* changes= */ false, in, each -> parts.add(stored.slot(each)));
         return parts;
     }
 
@@ -143,7 +143,7 @@ final class EagerObjects {
 
     private boolean refersTo(int slot, IntPredicate which) {
         boolean[] found = {false};
-        stored.scan().object(stored, slot, each -> found[0] = found[0] || which.test(stored.slot(each)));
+        stored.valueSkipper().object(stored, slot, each -> found[0] = found[0] || which.test(stored.slot(each)));
         return found[0];
     }
 
@@ -165,7 +165,7 @@ final class EagerObjects {
         if (eagerSlots.get(slot)) {
             needingEager.set(slot);
         }
-        stored.scan().neededToCreate(stored.typeOf(slot), stored.input(slot), each -> {
+        stored.valueSkipper().neededToCreate(stored.typeOf(slot), stored.input(slot), each -> {
             if (needingEager.get(stored.slot(each))) {
                 needingEager.set(slot);
             }

@@ -95,7 +95,7 @@ final class FinalFields {
             Serializer serializer, StoredClass type, ByteInput saved, ObjectLoader loader, Visitor visitor) {
         StateReader in = new StateReader(loader);
         in.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
-        int[] offsets = loader.stored().scan().offsets(type.descriptor, in);
+        int[] offsets = loader.stored().valueSkipper().offsets(type.descriptor, in);
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         int finals = mapping == null ? type.finals : mapping.finals();
         for (int index = 0; index < finals; index++) {
@@ -120,7 +120,7 @@ final class FinalFields {
                 key = loader.reader.boxed(each.letter());
                 break;
             }
-            loader.stored().scan().skip(each.letter(), loader.reader, /* numbers= */ null);
+            loader.stored().valueSkipper().skip(each.letter(), loader.reader, /* numbers= */ null);
         }
         loader.reader.goBack(place);
         if (key instanceof Enum<?> constant) {
@@ -151,7 +151,7 @@ final class FinalFields {
             } else {
                 // First visit: push the objects that are needed to create this one. The second visit creates it.
                 seen.add(slot);
-                stored.scan().neededToCreate(stored.typeOf(slot), stored.input(slot), number -> {
+                stored.valueSkipper().neededToCreate(stored.typeOf(slot), stored.input(slot), number -> {
                     int to = stored.slot(number);
                     if (isPending.test(to) && !seen.contains(to)) {
                         stack.push(to);
@@ -185,9 +185,9 @@ final class FinalFields {
                         type,
                         stored.input(next),
                         loader,
-                        (field, saved, in) -> stored.scan().skip(saved.letter(), in, follow));
+                        (field, saved, in) -> stored.valueSkipper().skip(saved.letter(), in, follow));
             } else {
-                stored.scan().neededToCreate(type, stored.input(next), follow);
+                stored.valueSkipper().neededToCreate(type, stored.input(next), follow);
             }
         }
         return seen.get(slot);
@@ -314,7 +314,7 @@ final class FinalFields {
                 if (compared.contains(each) && (each.letter() != 'L' || in.bytes[in.at] != Tag.OBJECT)) {
                     values.add(String.valueOf(in.boxed(each.letter())));
                 } else {
-                    loader.stored().scan().skip(each.letter(), in, /* numbers= */ null);
+                    loader.stored().valueSkipper().skip(each.letter(), in, /* numbers= */ null);
                 }
             }
             return index.getOrDefault(values, List.of());

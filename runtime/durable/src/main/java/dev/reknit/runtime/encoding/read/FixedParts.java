@@ -97,7 +97,7 @@ final class FixedParts {
             if (!deeplyImmutable.get(slot)) {
                 deeplyImmutable.set(slot);
                 visited.add(slot);
-                stored.scan().object(stored, slot, each -> toVisit.add(stored.slot(each)));
+                stored.valueSkipper().object(stored, slot, each -> toVisit.add(stored.slot(each)));
             }
         }
         return false;
@@ -112,7 +112,7 @@ final class FixedParts {
     private void refillForm(StoredClass type, ByteInput in, Object existing) {
         List<Long> saved = new ArrayList<>();
         ByteInput lookahead = new ByteInput(in.bytes, in.at, in.end);
-        stored.scan().neededToCreate(type, lookahead, saved::add);
+        stored.valueSkipper().neededToCreate(type, lookahead, saved::add);
         if (hasSameValuesBetweenParts(in, FormSerializer.contents(existing))) {
             pair(saved, partsOf(existing), existing);
         } else {
@@ -122,7 +122,7 @@ final class FixedParts {
 
     /** Compares the values of a saved and a constructed form, except the first of each, which has the form's bytes. */
     private boolean hasSameValuesBetweenParts(ByteInput in, List<@Nullable Object> constructed) {
-        stored.scan().skip('L', in, /* numbers= */ null);
+        stored.valueSkipper().skip('L', in, /* numbers= */ null);
         for (int i = 1; i < constructed.size(); i++) {
             if (in.atEnd() || !readAndMatch(in, constructed.get(i))) {
                 return false;
@@ -184,7 +184,7 @@ final class FixedParts {
     /** Fills the objects that any other holder is created from: by position, or by likeness if it is a set. */
     private void refillElements(StoredClass type, ByteInput in, Object existing) {
         List<Long> saved = new ArrayList<>();
-        stored.scan().neededToCreate(type, in, saved::add);
+        stored.valueSkipper().neededToCreate(type, in, saved::add);
         List<Object> held = partsOf(existing);
         if (existing instanceof Set && (saved.size() > 1 || held.size() > 1)) {
             // A set has no order, so elements are matched by their classes and the values of their final fields.
@@ -256,7 +256,7 @@ final class FixedParts {
     /** Reads one saved value, and returns the numbers of the objects that it refers to. 'L' denotes a reference. */
     private List<Long> readReferences(char letter, ByteInput in) {
         List<Long> numbers = new ArrayList<>(1);
-        stored.scan().skip(letter, in, numbers::add);
+        stored.valueSkipper().skip(letter, in, numbers::add);
         return numbers;
     }
 

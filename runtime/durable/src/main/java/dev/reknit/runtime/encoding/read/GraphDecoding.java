@@ -134,7 +134,7 @@ public final class GraphDecoding {
             fingerprintWoven(table);
         }
         // Then hold the untracked objects weakly, and fingerprint them by a comparison whose result is ignored.
-        table.letGo();
+        table.release();
         table.compare(any -> false, changed -> {});
         return isUnchanged;
     }

@@ -128,7 +128,7 @@ final class LoadOrder {
             }
             reached.set(next);
             finishIfPossible(next);
-            stored.scan().object(stored, next, each -> toVisit.add(stored.slot(each)));
+            stored.valueSkipper().object(stored, next, each -> toVisit.add(stored.slot(each)));
         }
         nested--;
     }
@@ -162,7 +162,7 @@ final class LoadOrder {
             } else if (!visitedDeepestFirst.get(next) && !isSavedByFields(next)) {
                 visitedDeepestFirst.set(next);
                 open.push(~next);
-                stored.scan().object(stored, next, each -> open.push(stored.slot(each)));
+                stored.valueSkipper().object(stored, next, each -> open.push(stored.slot(each)));
             }
         }
     }

@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.encoding.types.ConstructorValues;
 import dev.reknit.runtime.encoding.types.Saveable;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.StateOwners;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateTypes;
@@ -265,7 +265,7 @@ public final class ObjectLoader implements ReadContext {
     public @Nullable Object[] arguments(
             byte[] bytes, int from, int to, StoredClass call, List<Shape.Field> current, Map<Integer, Object> bound) {
         ByteInput in = new ByteInput(bytes, from, to);
-        stored.scan().fields(call.descriptor, in, /* numbers= */ null);
+        stored.valueSkipper().fields(call.descriptor, in, /* numbers= */ null);
         stored.replaceObjects(bytes, in);
         bound.forEach((number, object) -> slots.objects[slots.of(number)] = object);
         forgetPreviousCall();
@@ -592,21 +592,21 @@ public final class ObjectLoader implements ReadContext {
             differsFromStored |= made != null
                     && types.constants() != null
                     && Serializers.isDeclaredConstant(made, Serializers.of(made.getClass()));
-            if (made == null || !Settling.concerns(made) || durableSlots.get(slot) || restored.get(slot)) {
+            if (made == null || !AfterRecoveryStep.concerns(made) || durableSlots.get(slot) || restored.get(slot)) {
                 continue;
             }
             restored.set(slot);
-            Settling settling = Settling.of(made.getClass());
-            differsFromStored |= settling.convert(made, constructedSlots.get(slot));
+            AfterRecoveryStep step = AfterRecoveryStep.of(made.getClass());
+            differsFromStored |= step.convert(made, constructedSlots.get(slot));
             boolean isCreatedHere = begun.get(slot) && !constructedSlots.get(slot);
             if (runsCallbacks && isCreatedHere && ResolvedClass.of(typeOf(slot)).mapping() != null) {
                 evolved.set(slot);
             }
-            if (runsCallbacks && made != root && settling.hasCallbacks()) {
+            if (runsCallbacks && made != root && step.hasCallbacks()) {
                 withCallbacks.add(made);
             }
         }
-        withCallbacks.forEach(Settling::recovered);
+        withCallbacks.forEach(AfterRecoveryStep::recovered);
         for (int i = evolved.nextSetBit(0); i >= 0; i = evolved.nextSetBit(i + 1)) {
             ResolvedClass.of(typeOf(i)).reportUnset(Objects.requireNonNull(slots.objects[i]), types);
         }

@@ -6,7 +6,7 @@ import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.PieceTable;
-import dev.reknit.runtime.encoding.stored.Scan;
+import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.Tag;
 import java.nio.ByteBuffer;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OrderedSplices implements PieceTable.Observer {
     private final Object collection;
-    private final Scan scan;
+    private final ValueSkipper valueSkipper;
     private final boolean isMap;
     private final List<Splice> splices = new ArrayList<>(2);
 
@@ -39,21 +39,21 @@ final class OrderedSplices implements PieceTable.Observer {
     private record Splice(
             ByteInput removed, int removedCount, ByteInput added, boolean isAtEnd, boolean replacesValuesOnly) {}
 
-    private OrderedSplices(Object collection, Scan scan, int size) {
+    private OrderedSplices(Object collection, ValueSkipper valueSkipper, int size) {
         this.collection = collection;
-        this.scan = scan;
+        this.valueSkipper = valueSkipper;
         this.isMap = collection instanceof Map;
         this.size = size;
     }
 
     /** Returns null if the collection is of another kind. */
-    static @Nullable OrderedSplices of(Object collection, Serializer serializer, Scan scan) {
+    static @Nullable OrderedSplices of(Object collection, Serializer serializer, ValueSkipper valueSkipper) {
         if (collection instanceof LinkedHashMap<?, ?> map && serializer instanceof EntriesSerializer) {
-            return new OrderedSplices(map, scan, map.size());
+            return new OrderedSplices(map, valueSkipper, map.size());
         }
         boolean isOrdered = collection instanceof Deque || collection instanceof LinkedHashSet;
         return isOrdered && serializer instanceof ElementsSerializer
-                ? new OrderedSplices(collection, scan, ((Collection<?>) collection).size())
+                ? new OrderedSplices(collection, valueSkipper, ((Collection<?>) collection).size())
                 : null;
     }
 
@@ -78,9 +78,9 @@ final class OrderedSplices implements PieceTable.Observer {
         List<ByteBuffer> keys = new ArrayList<>();
         for (ByteInput in = new ByteInput(elements.bytes, elements.at, elements.end); !in.atEnd(); ) {
             areAllDirect &= collection instanceof Deque || in.bytes[in.at] != Tag.OBJECT;
-            keys.add(scan.reference(in));
+            keys.add(valueSkipper.reference(in));
             if (isMap) {
-                scan.skip('L', in, /* numbers= */ null);
+                valueSkipper.skip('L', in, /* numbers= */ null);
             }
         }
         return keys;
@@ -146,7 +146,7 @@ final class OrderedSplices implements PieceTable.Observer {
         while (!reader.atEnd()) {
             read.add(reader.takeReference());
             if (skipsValues) {
-                scan.skip('L', reader, /* numbers= */ null);
+                valueSkipper.skip('L', reader, /* numbers= */ null);
             }
         }
         reader.goBack(place);

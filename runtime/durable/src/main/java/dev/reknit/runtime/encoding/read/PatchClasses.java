@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.encoding.types.ClassTable;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;
@@ -103,7 +103,7 @@ final class PatchClasses {
                         || serializer instanceof LegacySerializer
                         || serializer instanceof UnknownSerializer);
         // Of a constant or another durable object, only a name is stored, and no fields.
-        if (stored.descriptor.kind() != Kind.NAMED && Settling.hasSavedFields(serializer.type())) {
+        if (stored.descriptor.kind() != Kind.NAMED && AfterRecoveryStep.hasSavedFields(serializer.type())) {
             withFields.add(serializer.type());
             addFields(serializer);
         }
@@ -114,10 +114,10 @@ final class PatchClasses {
         // Unsaved fields prevent patches, except in a durable class or an independent one.
         boolean mayHaveUnsaved = independent.contains(type)
                 || (serializer instanceof SaveableSerializer woven && woven.isDurableClass());
-        allowPatches &= !Settling.of(type).hasCallbacks();
-        for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
+        allowPatches &= !AfterRecoveryStep.of(type).hasCallbacks();
+        for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
-                if (Settling.isSaved(field)) {
+                if (AfterRecoveryStep.isSaved(field)) {
                     declarations +=
                             (field.getName() + ' ' + field.getGenericType().getTypeName()).hashCode();
                 } else if (!Modifier.isStatic(field.getModifiers())

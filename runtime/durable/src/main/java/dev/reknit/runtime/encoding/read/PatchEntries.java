@@ -198,7 +198,7 @@ final class PatchEntries {
         Serializer serializer = Serializers.of(object);
         boolean hasIndexes =
                 object.getClass().isArray() || (object instanceof List && serializer instanceof ElementsSerializer);
-        OrderedSplices splices = hasIndexes ? null : OrderedSplices.of(object, serializer, stored.scan());
+        OrderedSplices splices = hasIndexes ? null : OrderedSplices.of(object, serializer, stored.valueSkipper());
         PieceTable editedCopy =
                 foreignEdits.apply(object, number, new ByteInput(body.bytes, body.at, body.end), splices);
         if (editedCopy == null) {
@@ -218,7 +218,7 @@ final class PatchEntries {
     private Object targetOfChanges(Object object) {
         Object target = patch.toChange(object, returned);
         copiesCollection |= target != object;
-        changesSharedPart |= object.getClass().isArray() || table.keeper().sharesWithOthers(object);
+        changesSharedPart |= object.getClass().isArray() || table.changeTracker().sharesWithOthers(object);
         return target;
     }
 
@@ -242,7 +242,7 @@ final class PatchEntries {
         for (int slot = 0; slot < wholeCount; slot++) {
             if (slots.number(slot) > highestOldNumber) {
                 // Look up each reference now, which binds its target above. The loader expects no new slots later.
-                stored.scan().object(stored, slot, stored::slot);
+                stored.valueSkipper().object(stored, slot, stored::slot);
             } else {
                 bindExisting(slot);
             }
@@ -378,7 +378,7 @@ final class PatchEntries {
             // An edit has its length, the collection's fields, its new size, and its splices.
             int editLength = reader.count();
             int editEnd = reader.at + editLength;
-            stored.scan().fields(type, reader, /* numbers= */ null);
+            stored.valueSkipper().fields(type, reader, /* numbers= */ null);
             unused = reader.count(); // The size after the edit.
             while (reader.at < editEnd) {
                 int index = reader.count();
@@ -461,7 +461,7 @@ final class PatchEntries {
             }
             markSaved(each.object, each.number);
         }
-        table.letGo(); // From now on, the table holds the new objects weakly.
+        table.release(); // From now on, the table holds the new objects weakly.
     }
 
     /** Watches an object again. For an object that cannot report its writes, that means taking its fingerprint. */

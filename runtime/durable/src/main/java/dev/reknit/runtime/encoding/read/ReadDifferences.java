@@ -1,6 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.AddedFields;
@@ -64,7 +64,7 @@ public final class ReadDifferences {
         Set<StoredClass> examined = new HashSet<>();
         for (int slot = 0; slot < stored.slots().count(); slot++) {
             Object made = stored.slots().objects[slot];
-            if (made == null || !Settling.concerns(made)) {
+            if (made == null || !AfterRecoveryStep.concerns(made)) {
                 continue;
             }
             Consumer<Object> checkTypeArguments = typeArgumentChecks.get(made.getClass());
@@ -83,7 +83,7 @@ public final class ReadDifferences {
     }
 
     private void reportSkippedCallbacks(Class<?> type) {
-        if (Settling.of(type).hasCallbacks()) {
+        if (AfterRecoveryStep.of(type).hasCallbacks()) {
             to.accept(new Difference(Effect.UNCHECKED, type.getName(), "Its @AfterRecovery methods were not called."));
         }
     }

@@ -20,12 +20,12 @@ import dev.reknit.runtime.encoding.types.ConstantSerializer;
 import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
-import dev.reknit.runtime.encoding.types.Monitor;
+import dev.reknit.runtime.encoding.types.SaveableLock;
 import dev.reknit.runtime.encoding.types.OmittedFields;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Array;
@@ -144,7 +144,7 @@ final class RecoveredFinals {
      * the input by an unspecified amount.
      */
     private boolean standsForConstructed(Object constructed, StateReader in) {
-        boolean isLock = constructed.getClass() == Object.class || constructed instanceof Monitor;
+        boolean isLock = constructed.getClass() == Object.class || constructed instanceof SaveableLock;
         byte tag = in.one();
         if (tag != Tag.OBJECT && tag != Tag.VALUE) {
             return tag == Tag.NULL && isLock;
@@ -176,7 +176,7 @@ final class RecoveredFinals {
             replace(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
         };
         List<Long> references = new ArrayList<>(0);
-        stored.scan().skip(saved.letter(), in, references::add);
+        stored.valueSkipper().skip(saved.letter(), in, references::add);
         if (references.isEmpty() && !ConstructedCollections.isMutable(Instances.get(field, holder))) {
             assignment.run(); // The hash code of the holder may depend on it.
         } else {
@@ -251,7 +251,7 @@ final class RecoveredFinals {
 
         /** Puts the constructed record back if it equals the saved one, since only it holds the filled objects. */
         void keepIfEqual() {
-            if (constructed != null && Verification.isSame(constructed, loader.object(number))) {
+            if (constructed != null && VerificationMode.isSame(constructed, loader.object(number))) {
                 set(field, holder, constructed);
                 loader.noteDiffersFromStored();
             } else {
@@ -342,7 +342,7 @@ final class RecoveredFinals {
     /** Returns whether the collection behind a constructed view can be filled with the one behind the saved view. */
     private boolean canFillBehind(int viewSlot, @Nullable Object shown) {
         List<Long> behind = new ArrayList<>(1);
-        stored.scan().neededToCreate(stored.typeOf(viewSlot), stored.atFields(viewSlot), behind::add);
+        stored.valueSkipper().neededToCreate(stored.typeOf(viewSlot), stored.atFields(viewSlot), behind::add);
         return behind.size() == 1 && canFill(stored.slot(behind.get(0)), shown);
     }
 
@@ -494,7 +494,7 @@ final class RecoveredFinals {
                 .filter(each -> each.constructed == null
                         || each.recovered == null
                         || !(each.constructed.equals(each.recovered)
-                                || Verification.isSame(each.constructed, each.recovered)))
+                                || VerificationMode.isSame(each.constructed, each.recovered)))
                 .map(Replacement::field)
                 .toList();
     }

@@ -128,7 +128,7 @@ final class UnknownParts {
                 return true;
             }
         }
-        for (StoredGraph.Piece each : stored.pieces(slot)) {
+        for (StoredGraph.Chunk each : stored.chunks(slot)) {
             ByteInput more = stored.input(each);
             while (!more.atEnd()) {
                 // A change by key begins with a flag: true for a put, false for a removal.
@@ -168,7 +168,7 @@ final class UnknownParts {
         // the JVM's type letter for a reference; any other letter is that of a primitive.
         if (type.descriptor.kind() == Kind.CODEC) {
             for (int left = in.countOfWhatIsLeft(); left > 0; left--) {
-                stored.scan().skip('L', in, /* numbers= */ null);
+                stored.valueSkipper().skip('L', in, /* numbers= */ null);
             }
         }
         FieldMapping mapping = ResolvedClass.of(type).mapping();
@@ -176,7 +176,7 @@ final class UnknownParts {
             char letter = type.fields().get(i).letter();
             boolean isRemoved = mapping != null && Arrays.binarySearch(mapping.unknown(), i) >= 0;
             if (letter != 'L' || isRemoved) {
-                stored.scan().skip(letter, in, /* numbers= */ null);
+                stored.valueSkipper().skip(letter, in, /* numbers= */ null);
             } else if (scanReference(in, targets)) {
                 return true;
             }
@@ -187,7 +187,7 @@ final class UnknownParts {
     /** Scans one reference. The slot of an object is only added to {@code targets}, to be examined later. */
     private boolean scanReference(ByteInput in, List<Integer> targets) {
         if (in.atEnd() || in.bytes[in.at] != Tag.VALUE) {
-            stored.scan().skip('L', in, number -> targets.add(stored.slot(number)));
+            stored.valueSkipper().skip('L', in, number -> targets.add(stored.slot(number)));
             return false;
         }
         in.at++; // Skips the tag.

@@ -26,7 +26,7 @@ final class EditedFields {
      *
      * @throws StateReadException if the body's class has no such fields
      */
-    byte[] applyTo(ByteInput body, Descriptor type, Scan scan) {
+    byte[] applyTo(ByteInput body, Descriptor type, ValueSkipper valueSkipper) {
         if (type.kind() != Kind.OBJECT
                 || byIndex.keySet().stream()
                         .anyMatch(each -> each >= type.fields().size())) {
@@ -35,7 +35,7 @@ final class EditedFields {
         ByteArrayOutputStream result = new ByteArrayOutputStream(body.left());
         for (int i = 0; i < type.fields().size(); i++) {
             int from = body.at;
-            scan.skip(type.fields().get(i).letter(), body, /* numbers= */ null);
+            valueSkipper.skip(type.fields().get(i).letter(), body, /* numbers= */ null);
             byte[] changed = byIndex.get(i);
             if (changed == null) {
                 result.write(body.bytes, from, body.at - from);

@@ -21,7 +21,7 @@ public final class ElementBlock {
      *
      * @throws StateReadException if it ends within an element
      */
-    ElementBlock(ByteInput in, Contents contents, Scan scan) {
+    ElementBlock(ByteInput in, Contents contents, ValueSkipper valueSkipper) {
         bytes = in.bytes;
         width = contents.size;
         if (width > 0) {
@@ -35,9 +35,9 @@ public final class ElementBlock {
         int[] found = {in.at, 0};
         int last = 0;
         while (!in.atEnd()) {
-            scan.skip('L', in, /* numbers= */ null);
+            valueSkipper.skip('L', in, /* numbers= */ null);
             if (contents == Contents.ENTRIES) {
-                scan.skip('L', in, /* numbers= */ null);
+                valueSkipper.skip('L', in, /* numbers= */ null);
             }
             if (++last == found.length) {
                 found = Arrays.copyOf(found, 2 * last);

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.stored;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Chunk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -41,7 +41,7 @@ public final class GraphMerge {
         Deque<Integer> pending = new ArrayDeque<>();
         add(root, pending);
         while (!pending.isEmpty()) {
-            stored.scan().object(stored, pending.remove(), number -> add(number, pending));
+            stored.valueSkipper().object(stored, pending.remove(), number -> add(number, pending));
         }
     }
 
@@ -73,7 +73,7 @@ public final class GraphMerge {
                 ByteInput in = stored.input(slot);
                 for (Shape.Field each : type.fields()) {
                     // Only the wanted field reports the number that it refers to.
-                    stored.scan().skip(each.letter(), in, each.name().equals(field) ? collections::add : null);
+                    stored.valueSkipper().skip(each.letter(), in, each.name().equals(field) ? collections::add : null);
                 }
                 if (collections.stream().anyMatch(each -> hasElements(stored.slot(each)))) {
                     return true;
@@ -85,8 +85,8 @@ public final class GraphMerge {
 
     private boolean hasElements(int slot) {
         ByteInput in = stored.input(slot);
-        stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
-        return !in.atEnd() || !stored.pieces(slot).isEmpty();
+        stored.valueSkipper().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
+        return !in.atEnd() || !stored.chunks(slot).isEmpty();
     }
 
     /**
@@ -154,7 +154,7 @@ public final class GraphMerge {
      * otherwise the continuations are copied.
      */
     private void writeSlot(int slot, RecordOutput output) {
-        List<Piece> pieces = stored.pieces(slot);
+        List<Chunk> chunks = stored.chunks(slot);
         boolean hasChangesByKey = stored.hasChangesByKey(slot);
         output.begin(stored.slots().number(slot), stored.slots().classes[slot]);
         ByteInput in = stored.input(slot);
@@ -165,7 +165,7 @@ public final class GraphMerge {
         }
         output.writer().putBytes(in.bytes, in.at, in.left());
         output.end();
-        for (Piece each : pieces) {
+        for (Chunk each : chunks) {
             output.begin(stored.slots().number(slot), DescriptorTable.MORE);
             ByteInput more = stored.input(each);
             output.writer().putBytes(more.bytes, more.at, more.left());

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.encoding.stored;
 
-import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Chunk;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,20 +17,20 @@ public final class KeyFold {
     /** Writes the fields, then the unchanged entries, then the entries that were put. */
     public void write(int slot, ByteOutput to) {
         ByteInput in = stored.atFields(slot);
-        List<Piece> pieces = stored.pieces(slot);
+        List<Chunk> chunks = stored.chunks(slot);
         Descriptor type = stored.typeOf(slot).descriptor;
         boolean isMap = type.contents() == Contents.ENTRIES;
-        Map<ByteBuffer, Change> changes = changes(pieces, isMap);
+        Map<ByteBuffer, Change> changes = changes(chunks, isMap);
         long putCount = changes.values().stream().filter(Change::there).count();
         // The first field is the expected size. It only sizes the table, so removals need not be subtracted.
         to.putInt((int) Math.min(Integer.MAX_VALUE, in.signedInt() + putCount));
         int fieldsStart = in.at;
         for (Shape.Field each : type.fields().subList(1, type.fields().size())) {
-            stored.scan().skip(each.letter(), in, /* numbers= */ null);
+            stored.valueSkipper().skip(each.letter(), in, /* numbers= */ null);
         }
         to.putBytes(in.bytes, fieldsStart, in.at - fieldsStart);
         copyUnchanged(in, changes, isMap, to);
-        for (Piece each : pieces) {
+        for (Chunk each : chunks) {
             // A MORE chunk continues the original contents; a CHANGES chunk has puts and removals.
             if (each.kind() == DescriptorTable.MORE) {
                 copyUnchanged(stored.input(each), changes, isMap, to);
@@ -50,16 +50,16 @@ public final class KeyFold {
      */
     private record Change(boolean there, byte[] bytes, int from, int to) {}
 
-    private Map<ByteBuffer, Change> changes(List<Piece> pieces, boolean isMap) {
+    private Map<ByteBuffer, Change> changes(List<Chunk> chunks, boolean isMap) {
         Map<ByteBuffer, Change> changes = new LinkedHashMap<>();
-        for (Piece each : pieces) {
+        for (Chunk each : chunks) {
             ByteInput in = stored.input(each);
             while (each.kind() == DescriptorTable.CHANGES && !in.atEnd()) {
                 boolean there = in.bool();
                 int from = in.at;
-                ByteBuffer key = stored.scan().reference(in);
+                ByteBuffer key = stored.valueSkipper().reference(in);
                 if (there && isMap) {
-                    stored.scan().reference(in);
+                    stored.valueSkipper().reference(in);
                 }
                 changes.put(key, new Change(there, in.bytes, from, in.at));
             }
@@ -70,9 +70,9 @@ public final class KeyFold {
     private void copyUnchanged(ByteInput in, Map<ByteBuffer, Change> changes, boolean isMap, ByteOutput to) {
         while (!in.atEnd()) {
             int from = in.at;
-            ByteBuffer key = stored.scan().reference(in);
+            ByteBuffer key = stored.valueSkipper().reference(in);
             if (isMap) {
-                stored.scan().reference(in);
+                stored.valueSkipper().reference(in);
             }
             if (!changes.containsKey(key)) {
                 to.between();

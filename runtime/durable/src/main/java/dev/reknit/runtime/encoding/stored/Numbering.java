@@ -23,7 +23,7 @@ public record Numbering(long number, long uniqueSince) {
         Slots slots = graph.slots();
         for (int slot = slots.count() - 1; slot >= 0; slot--) {
             // Class 0 means that no object is stored under the slot's number.
-            StoredGraph.Piece entry = slots.classes[slot] == 0 ? graph.firstPiece(slot) : null;
+            StoredGraph.Chunk entry = slots.classes[slot] == 0 ? graph.firstChunk(slot) : null;
             if (entry != null && entry.kind() == DescriptorTable.MORE) {
                 return new Numbering(slots.number(slot), graph.input(entry).signedNumber());
             }

@@ -26,7 +26,7 @@ public final class PieceTable {
     private static final int SPLICE_BYTES = 160;
 
     private final Descriptor type;
-    private final Scan scan;
+    private final ValueSkipper valueSkipper;
 
     /** The body before the edits in the tree. */
     private byte[] body;
@@ -47,10 +47,10 @@ public final class PieceTable {
     }
 
     /** Creates a table. The body is not copied, and primitive elements are overwritten in it. */
-    public PieceTable(byte[] body, Descriptor type, Scan scan) {
+    public PieceTable(byte[] body, Descriptor type, ValueSkipper valueSkipper) {
         this.body = body;
         this.type = type;
-        this.scan = scan;
+        this.valueSkipper = valueSkipper;
     }
 
     /** Returns the revision to assume for a body if no entry declares its revision. */
@@ -73,7 +73,7 @@ public final class PieceTable {
     public void apply(byte[] edit, @Nullable Observer observer) {
         ElementBlock bodyElements = indexedBody();
         ByteInput in = new ByteInput(edit, 0, edit.length);
-        scan.fields(type, in, /* numbers= */ null);
+        valueSkipper.fields(type, in, /* numbers= */ null);
         fields = Arrays.copyOf(edit, in.at);
         int size = in.count();
         boolean hasOtherFields = !Arrays.equals(fields, 0, fields.length, body, 0, bodyElements.offset(0));
@@ -115,7 +115,7 @@ public final class PieceTable {
             return;
         }
         editBytes += SPLICE_BYTES;
-        ElementBlock added = new ElementBlock(new ByteInput(in.bytes, from, in.at), type.contents(), scan);
+        ElementBlock added = new ElementBlock(new ByteInput(in.bytes, from, in.at), type.contents(), valueSkipper);
         Halves halves = split(root, index);
         root = join(join(halves.left, leaf(added, 0, added.count)), split(halves.right, removed).right);
     }
@@ -168,8 +168,8 @@ public final class PieceTable {
         ElementBlock bodyElements = block;
         if (bodyElements == null) {
             ByteInput in = new ByteInput(body, 0, body.length);
-            scan.fields(type, in, /* numbers= */ null);
-            bodyElements = new ElementBlock(in, type.contents(), scan);
+            valueSkipper.fields(type, in, /* numbers= */ null);
+            bodyElements = new ElementBlock(in, type.contents(), valueSkipper);
             root = leaf(bodyElements, 0, bodyElements.count);
             block = bodyElements;
         }

@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A class number introduces a whole object. {@link #slots} points to this entry, which is called the <i>object's
  *       record</i>, unlike the records that the caller passes, and everything earlier about the object is superseded.
- *   <li>Further contents, and puts and removals by key, are appended to the object's {@link #pieces}. The reader goes
+ *   <li>Further contents, and puts and removals by key, are appended to the object's {@link #chunks}. The reader goes
  *       through them after the object's record.
  *   <li>Splices are collected in {@link #edited}, and changed fields in {@link #editedFields}. At the next read, {@link
  *       #applyEdits} turns them into a new record of the object, so the reader never sees them. It does the same with
  *       the changes by key of the slots in {@link #byStoredKey}.
  * </ul>
  *
- * <p>So {@link #slot(long)}, {@link #typeOf}, {@link #input(int)} and {@link #pieces(int)} may move an object's bytes.
+ * <p>So {@link #slot(long)}, {@link #typeOf}, {@link #input(int)} and {@link #chunks(int)} may move an object's bytes.
  * Its offsets in {@link Slots} and its {@link #body} are current only after one of them has been called. {@link
- * #bodyLength}, {@link #body} and {@link #firstPiece} never apply edits themselves.
+ * #bodyLength}, {@link #body} and {@link #firstChunk} never apply edits themselves.
  */
 public final class StoredGraph {
     /** The minimum number of superseded bytes that justifies a compaction. */
@@ -46,7 +46,7 @@ public final class StoredGraph {
 
     private final List<StoredClass> classes = new ArrayList<>();
     /** The further chunks of each object that has any. The keys of this map and the next two are slots. */
-    private final Map<Integer, List<Piece>> pieces = new HashMap<>();
+    private final Map<Integer, List<Chunk>> chunks = new HashMap<>();
 
     /** The collections with splices. An entry outlives {@link #applyEdits}, since it also has the revision. */
     private final Map<Integer, EditedCollection> edited = new HashMap<>();
@@ -64,7 +64,7 @@ public final class StoredGraph {
     private final BitSet withPendingEdits = new BitSet();
 
     private final Slots slots = new Slots();
-    private final Scan scan = new Scan(this::stored);
+    private final ValueSkipper valueSkipper = new ValueSkipper(this::stored);
     private @Nullable Observer observer;
 
     /** Creates the slot of an object that has no record here; null if all objects must have one. */
@@ -89,7 +89,7 @@ public final class StoredGraph {
      *
      * @param kind {@link DescriptorTable#MORE} or {@link DescriptorTable#CHANGES}
      */
-    public record Piece(int kind, int part, int from, int to) {}
+    public record Chunk(int kind, int part, int from, int to) {}
 
     /** Follows the entries of the records as they are added. */
     public interface Observer {
@@ -137,7 +137,7 @@ public final class StoredGraph {
         parts.add(bytes);
         if (slots.count() > 0) {
             slots.clear();
-            pieces.clear();
+            chunks.clear();
             edited.clear();
             editedFields.clear();
             byStoredKey.clear();
@@ -187,7 +187,7 @@ public final class StoredGraph {
             if (type == DescriptorTable.CHANGES && length > 0 && in.bytes[from] >= EditEntries.EDITS) {
                 collectEdit(slot, part, new ByteInput(in.bytes, from, from + length));
             } else if (type < DescriptorTable.FIRST) {
-                pieces.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Piece(type, part, from, from + length));
+                chunks.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Chunk(type, part, from, from + length));
             } else {
                 replaceObject(slot, type, part, from, from + length);
             }
@@ -285,25 +285,25 @@ public final class StoredGraph {
         return in;
     }
 
-    public ByteInput input(Piece piece) {
-        return new ByteInput(parts.get(piece.part), piece.from, piece.to);
+    public ByteInput input(Chunk chunk) {
+        return new ByteInput(parts.get(chunk.part), chunk.from, chunk.to);
     }
 
     /** Returns the continuations and changes that follow an object's newest record, in order. */
-    public List<Piece> pieces(int slot) {
+    public List<Chunk> chunks(int slot) {
         applyEdits(slot);
-        return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
+        return chunks.isEmpty() ? List.of() : chunks.getOrDefault(slot, List.of());
     }
 
     /** Returns the first piece of an object, without applying its pending edits; null if it has none. */
     @Nullable
-    Piece firstPiece(int slot) {
-        List<Piece> more = pieces.get(slot);
+    Chunk firstChunk(int slot) {
+        List<Chunk> more = chunks.get(slot);
         return more == null || more.isEmpty() ? null : more.get(0);
     }
 
     public boolean hasChangesByKey(int slot) {
-        List<Piece> more = pieces(slot);
+        List<Chunk> more = chunks(slot);
         return !more.isEmpty() && more.stream().anyMatch(each -> each.kind() == DescriptorTable.CHANGES);
     }
 
@@ -313,7 +313,7 @@ public final class StoredGraph {
      */
     public long bodyLength(int slot) {
         long length = slots.ends[slot] - slots.starts[slot];
-        List<Piece> more = pieces.isEmpty() ? null : pieces.get(slot);
+        List<Chunk> more = chunks.isEmpty() ? null : chunks.get(slot);
         for (int i = 0; more != null && i < more.size(); i++) {
             if (more.get(i).kind == DescriptorTable.CHANGES) {
                 return -1;
@@ -327,13 +327,13 @@ public final class StoredGraph {
     public byte[] body(int slot) {
         ByteBuffer body = ByteBuffer.allocate(Math.toIntExact(bodyLength(slot)));
         body.put(parts.get(slots.parts[slot]), slots.starts[slot], slots.ends[slot] - slots.starts[slot]);
-        pieces.getOrDefault(slot, List.of())
+        chunks.getOrDefault(slot, List.of())
                 .forEach(each -> body.put(parts.get(each.part), each.from, each.to - each.from));
         return body.array();
     }
 
-    public Scan scan() {
-        return scan;
+    public ValueSkipper valueSkipper() {
+        return valueSkipper;
     }
 
     /** Returns the number of bytes held in memory. */
@@ -364,8 +364,8 @@ public final class StoredGraph {
             }
             case EditEntries.STORED_KEYS -> {
                 byStoredKey.set(slot);
-                pieces.computeIfAbsent(slot, any -> new ArrayList<>())
-                        .add(new Piece(DescriptorTable.CHANGES, part, entry.at + 1, entry.end));
+                chunks.computeIfAbsent(slot, any -> new ArrayList<>())
+                        .add(new Chunk(DescriptorTable.CHANGES, part, entry.at + 1, entry.end));
             }
             case EditEntries.FIELDS -> {
                 supersededBytes += entry.left();
@@ -386,7 +386,7 @@ public final class StoredGraph {
         byte[] body = body(slot);
         supersede(slot);
         slots.ends[slot] = slots.starts[slot]; // The record is empty until recordEdited gives it the edited body.
-        return new PieceTable(body, stored(slots.classes[slot]).descriptor, scan);
+        return new PieceTable(body, stored(slots.classes[slot]).descriptor, valueSkipper);
     }
 
     public boolean hasEdits() {
@@ -419,7 +419,7 @@ public final class StoredGraph {
         EditedFields fields = editedFields.remove(slot);
         if (fields != null) {
             Descriptor type = typeOf(slot).descriptor;
-            replaceRecord(slot, List.of(fields.applyTo(input(slot), type, scan)));
+            replaceRecord(slot, List.of(fields.applyTo(input(slot), type, valueSkipper)));
         } else if (byStoredKey.get(slot)) {
             mergeChangesByKey(slot);
         }
@@ -433,8 +433,8 @@ public final class StoredGraph {
         List<Integer> ends = contents.cuts();
         slots.record(slot, slots.classes[slot], part, 0, ends.get(0));
         for (int i = 1; i < ends.size(); i++) {
-            pieces.computeIfAbsent(slot, any -> new ArrayList<>())
-                    .add(i - 1, new Piece(DescriptorTable.MORE, part, ends.get(i - 1), ends.get(i)));
+            chunks.computeIfAbsent(slot, any -> new ArrayList<>())
+                    .add(i - 1, new Chunk(DescriptorTable.MORE, part, ends.get(i - 1), ends.get(i)));
         }
     }
 
@@ -462,8 +462,8 @@ public final class StoredGraph {
         supersede(slot);
         slots.record(slot, slots.classes[slot], addPart(chunks.get(0)), 0, chunks.get(0).length);
         for (byte[] each : chunks.subList(1, chunks.size())) {
-            pieces.computeIfAbsent(slot, any -> new ArrayList<>())
-                    .add(new Piece(DescriptorTable.MORE, addPart(each), 0, each.length));
+            chunks.computeIfAbsent(slot, any -> new ArrayList<>())
+                    .add(new Chunk(DescriptorTable.MORE, addPart(each), 0, each.length));
         }
     }
 
@@ -480,9 +480,9 @@ public final class StoredGraph {
         if (hasRecord(slot)) {
             supersededBytes += slots.ends[slot] - slots.starts[slot];
         }
-        List<Piece> more = pieces.isEmpty() ? null : pieces.remove(slot);
+        List<Chunk> more = chunks.isEmpty() ? null : chunks.remove(slot);
         if (more != null) {
-            for (Piece each : more) {
+            for (Chunk each : more) {
                 supersededBytes += each.to - each.from;
             }
         }
@@ -497,12 +497,12 @@ public final class StoredGraph {
             int type = slots.classes[slot];
             if (type != 0) {
                 // The object's record is wrapped in a piece only to pass its range.
-                Piece now = packer.copy(
-                        new Piece(DescriptorTable.MORE, slots.parts[slot], slots.starts[slot], slots.ends[slot]));
+                Chunk now = packer.copy(
+                        new Chunk(DescriptorTable.MORE, slots.parts[slot], slots.starts[slot], slots.ends[slot]));
                 slots.record(slot, type, now.part, now.from, now.to);
             }
         }
-        pieces.values().forEach(each -> each.replaceAll(packer::copy));
+        chunks.values().forEach(each -> each.replaceAll(packer::copy));
         held = parts.stream().mapToLong(each -> each.length).sum();
         supersededBytes = 0;
     }
@@ -517,16 +517,16 @@ public final class StoredGraph {
             this.from = from;
         }
 
-        Piece copy(Piece piece) {
-            int length = piece.to - piece.from;
+        Chunk copy(Chunk chunk) {
+            int length = chunk.to - chunk.from;
             if (parts.isEmpty() || length > last.length - filled) {
                 last = new byte[Math.max(PACKED_ARRAY_BYTES, length)];
                 filled = 0;
                 parts.add(last);
             }
-            System.arraycopy(from.get(piece.part), piece.from, last, filled, length);
+            System.arraycopy(from.get(chunk.part), chunk.from, last, filled, length);
             filled += length;
-            return new Piece(piece.kind, parts.size() - 1, filled - length, filled);
+            return new Chunk(chunk.kind, parts.size() - 1, filled - length, filled);
         }
     }
 }

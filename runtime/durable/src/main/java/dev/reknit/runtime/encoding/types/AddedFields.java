@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.StoredClass;
@@ -69,8 +70,8 @@ public final class AddedFields {
 
     private static boolean mayMigrate(Class<?> holder, StateTypes types) {
         Class<?> durable = types.durableClass();
-        return Settling.of(holder).hasCallbacks()
-                || (durable != null && Settling.of(durable).hasCallbacks());
+        return AfterRecoveryStep.of(holder).hasCallbacks()
+                || (durable != null && AfterRecoveryStep.of(durable).hasCallbacks());
     }
 
     /**

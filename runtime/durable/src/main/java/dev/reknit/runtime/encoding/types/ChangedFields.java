@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.serializer.UnknownFields;
-import dev.reknit.runtime.encoding.stored.Scan;
+import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.state.fields.DeclaredField;
@@ -40,10 +40,10 @@ public final class ChangedFields {
     private int nextField;
 
     /** Locates the stored fields, and leaves the input at the first one. */
-    public ChangedFields(StoredClass type, FieldMapping mapping, StateReader in, Scan scan) {
+    public ChangedFields(StoredClass type, FieldMapping mapping, StateReader in, ValueSkipper valueSkipper) {
         this.type = type;
         this.mapping = mapping;
-        offsets = scan.offsets(type.descriptor, in);
+        offsets = valueSkipper.offsets(type.descriptor, in);
         // A stored field is not read, or a current field was not stored.
         if (mapping.unknown().length > 0
                 || mapping.today().size() > mapping.stored().size()) {

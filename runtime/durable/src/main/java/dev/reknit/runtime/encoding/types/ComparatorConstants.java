@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.types.ConstructorValues.Name;
-import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.state.collections.ViewAccess;
 import java.io.Serializable;
 import java.lang.invoke.SerializedLambda;
 import java.lang.reflect.Field;
@@ -116,7 +116,7 @@ public final class ComparatorConstants {
             addNest(outer == null ? part.getClass() : outer, candidates);
         } else if (part instanceof Comparator && part instanceof Serializable) {
             // Serialization reveals the fields of a JDK comparator, which reflection cannot access.
-            Shown.by(part).forEach(each -> addDefiningClasses(each, candidates));
+            ViewAccess.by(part).forEach(each -> addDefiningClasses(each, candidates));
         }
     }
 

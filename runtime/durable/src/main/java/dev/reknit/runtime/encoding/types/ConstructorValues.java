@@ -114,7 +114,7 @@ public final class ConstructorValues {
      * Object}.
      */
     public static Object monitor() {
-        return new Monitor();
+        return new SaveableLock();
     }
 
     // ---- step 1: naming the values that constructors assign

@@ -84,7 +84,7 @@ public final class FieldInitializers {
             if (!ComparatorSearch.all(value).isEmpty()) {
                 ConstructorValues.assigned(value, owner, field);
             }
-            return value != null && value.getClass() == Object.class ? new Monitor() : value;
+            return value != null && value.getClass() == Object.class ? new SaveableLock() : value;
         } catch (ReflectiveOperationException failure) {
             Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
             throw new StateReadException(

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -30,10 +31,10 @@ public final class GenericFields {
 
     public GenericFields(Class<?> type) {
         TypeArguments.of(type).forEach((field, resolved) -> generic.add(new Declared(field, resolved)));
-        for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
+        for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if (Settling.isSaved(field)
+                if (AfterRecoveryStep.isSaved(field)
                         && field.getGenericType() instanceof ParameterizedType
                         && ElementTypes.hasElements(field.getType())) {
                     field.setAccessible(true);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.internal.ClassCache;
 import java.io.IOException;
@@ -15,7 +16,7 @@ final class ReadResolve {
         protected Optional<Method> computeValue(Class<?> type) {
             return Optional.ofNullable(SerialClass.inherited(type, "readResolve"))
                     .filter(any -> Serializers.of(type).descriptor().isFixed())
-                    .filter(any -> !Settling.of(type).hasCallbacks());
+                    .filter(any -> !AfterRecoveryStep.of(type).hasCallbacks());
         }
     };
 

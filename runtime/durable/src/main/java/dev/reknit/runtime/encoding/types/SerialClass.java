@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;
@@ -89,7 +90,7 @@ record SerialClass(
         /** Returns false for locks, loggers and the like, which the superclass's constructor creates again. */
         private static boolean isData(Field field) {
             Class<?> type = field.getType();
-            if (!Settling.isSaved(field) || (type == Object.class && Modifier.isFinal(field.getModifiers()))) {
+            if (!AfterRecoveryStep.isSaved(field) || (type == Object.class && Modifier.isFinal(field.getModifiers()))) {
                 return false;
             }
             if (type.isPrimitive() || type.isArray()) {

@@ -57,8 +57,8 @@ public final class Serializers {
         if (serializer != null) {
             return BuiltIns.yieldsToCodec(type) ? Objects.requireNonNullElse(Codecs.of(type), serializer) : serializer;
         }
-        if (type == Monitor.class) {
-            return Monitor.SERIALIZER;
+        if (type == SaveableLock.class) {
+            return SaveableLock.SERIALIZER;
         }
         if (type == UnknownObject.class) {
             return UnknownSerializer.ANY;

@@ -7,10 +7,10 @@ import dev.reknit.runtime.encoding.serializer.UnknownSerializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
-import dev.reknit.runtime.encoding.stored.Scan;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +118,7 @@ public final class StateReader extends ByteInput {
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         changed = mapping == null
                 ? null
-                : new ChangedFields(type, mapping, this, graph.stored().scan());
+                : new ChangedFields(type, mapping, this, graph.stored().valueSkipper());
     }
 
     public void goBack(Place place) {
@@ -183,7 +183,7 @@ public final class StateReader extends ByteInput {
             changed.passFinalFields();
         } else if (type != null) {
             for (int i = 0; i < type.finals; i++) {
-                graph.stored().scan().skip(type.fields().get(i).letter(), this, /* numbers= */ null);
+                graph.stored().valueSkipper().skip(type.fields().get(i).letter(), this, /* numbers= */ null);
             }
         }
     }
@@ -327,7 +327,7 @@ public final class StateReader extends ByteInput {
         if (claimForRefill(existing)) {
             graph.refill(objectNumber(), existing);
         } else {
-            graph.stored().scan().skip('L', this, /* numbers= */ null);
+            graph.stored().valueSkipper().skip('L', this, /* numbers= */ null);
         }
     }
 
@@ -515,9 +515,9 @@ public final class StateReader extends ByteInput {
         return isDeferred;
     }
 
-    /** Returns whether the remaining contents {@linkplain Scan#refersToObjects may depend on other objects}. */
+    /** Returns whether the remaining contents {@linkplain ValueSkipper#refersToObjects may depend on other objects}. */
     public boolean refersToObjects() {
-        return graph.stored().scan().refersToObjects(new ByteInput(bytes, at, end));
+        return graph.stored().valueSkipper().refersToObjects(new ByteInput(bytes, at, end));
     }
 
     /**
@@ -549,7 +549,7 @@ public final class StateReader extends ByteInput {
     public boolean mustWaitForChanges(Descriptor type) {
         if (graph.defersContents()) {
             graph.stored()
-                    .scan()
+                    .valueSkipper()
                     .keys(type, /* changes= */ true, new ByteInput(bytes, at, end), number -> isDeferred = true);
         }
         return isDeferred;

@@ -238,7 +238,7 @@ public final class StateTypes {
         if (name.equals(Descriptor.DECLARED_CONSTANT)) {
             return DeclaredConstants.SERIALIZER;
         }
-        return name.equals(Object.class.getName()) ? Monitor.SERIALIZER : BuiltIns.named(name);
+        return name.equals(Object.class.getName()) ? SaveableLock.SERIALIZER : BuiltIns.named(name);
     }
 
     private @Nullable Class<?> arrayClass(String name) {

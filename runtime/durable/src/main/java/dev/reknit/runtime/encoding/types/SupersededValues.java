@@ -3,7 +3,7 @@ package dev.reknit.runtime.encoding.types;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.stored.StoredGraph.Chunk;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -42,19 +42,19 @@ public final class SupersededValues {
      */
     public void find(int slot, int at) {
         // What follows the map's own record: further entries (MORE), and changes by key (CHANGES).
-        List<Piece> pieces = stored.pieces(slot);
+        List<Chunk> chunks = stored.chunks(slot);
         ByteInput own = stored.input(slot);
         own.at = at;
         // The newest value of each changed key; empty if the key was removed.
         Map<ByteBuffer, ByteInput> lastValues = new HashMap<>();
-        for (Piece each : pieces) {
+        for (Chunk each : chunks) {
             ByteInput in = stored.input(each);
             while (each.kind() == DescriptorTable.CHANGES && !in.atEnd()) {
                 boolean present = in.bool();
-                ByteBuffer key = stored.scan().reference(in);
+                ByteBuffer key = stored.valueSkipper().reference(in);
                 ByteInput value = new ByteInput(in.bytes, in.at, in.end);
                 if (present) {
-                    stored.scan().skip('L', in, /* numbers= */ null);
+                    stored.valueSkipper().skip('L', in, /* numbers= */ null);
                 }
                 value.end = in.at;
                 ByteInput earlier = lastValues.put(key, value);
@@ -64,7 +64,7 @@ public final class SupersededValues {
             }
         }
         findInContents(own, lastValues);
-        for (Piece each : pieces) {
+        for (Chunk each : chunks) {
             if (each.kind() == DescriptorTable.MORE) {
                 findInContents(stored.input(each), lastValues);
             }
@@ -73,14 +73,14 @@ public final class SupersededValues {
 
     private void findInContents(ByteInput in, Map<ByteBuffer, ?> changed) {
         while (!in.atEnd()) {
-            scanValue(in, changed.containsKey(stored.scan().reference(in)));
+            scanValue(in, changed.containsKey(stored.valueSkipper().reference(in)));
         }
     }
 
     private void scanValue(ByteInput in, boolean isSuperseded) {
         int from = in.at;
         hasObject = false;
-        stored.scan().skip('L', in, noteObject);
+        stored.valueSkipper().skip('L', in, noteObject);
         if (isSuperseded && hasObject) {
             positions.computeIfAbsent(in.bytes, any -> new BitSet()).set(from);
         }
@@ -92,7 +92,7 @@ public final class SupersededValues {
         if (offsets == null || !offsets.get(in.at)) {
             return false;
         }
-        stored.scan().skip('L', in, /* numbers= */ null);
+        stored.valueSkipper().skip('L', in, /* numbers= */ null);
         return true;
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -52,10 +53,10 @@ public final class TypeArguments {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             List<Field> generic = new ArrayList<>();
-            for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
+            for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
                 OpenPackages.share(each);
                 for (Field field : each.getDeclaredFields()) {
-                    if (Settling.isSaved(field)
+                    if (AfterRecoveryStep.isSaved(field)
                             && !(field.getGenericType() instanceof Class)
                             && field.trySetAccessible()) {
                         generic.add(field);

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.encoding.types.ConstructorValues.Name;
 import dev.reknit.runtime.encoding.types.ConstructorValues.Origin;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
-import dev.reknit.runtime.state.collections.Shown;
+import dev.reknit.runtime.state.collections.ViewAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +66,7 @@ public final class WholeComparators {
 
     /**
      * The fields that a sorted collection of the JDK, or a view of one, belongs to. A tracked collection holds this
-     * list itself, as its {@linkplain Shown#setLabel label}, which takes less memory.
+     * list itself, as its {@linkplain ViewAccess#setLabel label}, which takes less memory.
      */
     private static final Map<Object, List<Name>> FIELDS = Caffeine.newBuilder()
             .weakKeys()
@@ -246,14 +246,14 @@ public final class WholeComparators {
 
     private static void assignToField(Object collection, Name field) {
         List<Name> fields = withField(fieldsOf(collection), field);
-        if (!Shown.setLabel(collection, fields)) {
+        if (!ViewAccess.setLabel(collection, fields)) {
             FIELDS.put(collection, fields);
         }
     }
 
     @SuppressWarnings("unchecked") // Only this class sets labels.
     private static List<Name> fieldsOf(Object collection) {
-        Object label = Shown.label(collection);
+        Object label = ViewAccess.label(collection);
         return label != null ? (List<Name>) label : FIELDS.getOrDefault(collection, List.of());
     }
 

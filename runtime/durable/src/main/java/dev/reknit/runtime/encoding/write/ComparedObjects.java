@@ -129,7 +129,7 @@ public final class ComparedObjects extends IdentityTable {
     /** Renews the fingerprint of an object, and returns whether it equals the previous one. */
     private boolean renewAndMatch(TrialEncoding trial, int place, Object object) {
         // An object that cannot be saved gets no fingerprint; the next encoding reports the failure.
-        long fingerprint = trial.write(object) ? trial.print() : NO_FINGERPRINT;
+        long fingerprint = trial.write(object) ? trial.fingerprint() : NO_FINGERPRINT;
         comparedBytes += trial.length();
         boolean same = fingerprint != NO_FINGERPRINT && fingerprint == fingerprint(place);
         fingerprint(place, fingerprint);

@@ -1,9 +1,10 @@
 package dev.reknit.runtime.encoding.write;
 
+import dev.reknit.runtime.encoding.ReflectiveWriteScan;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.PieceTable;
-import dev.reknit.runtime.encoding.stored.Scan;
+import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
@@ -36,7 +37,7 @@ public final class EditHistories {
     static final int MIN_UNCHANGED_BYTES = 512;
 
     /** Skips encoded values. It takes the descriptors from the graph's class table as it meets them. */
-    final Scan scan;
+    final ValueSkipper valueSkipper;
 
     /**
      * The histories of the objects in the checkpoint file that was encoded last. Kept until that file is known to be
@@ -89,7 +90,7 @@ public final class EditHistories {
     public EditHistories(ObjectTable table) {
         this.table = table;
         List<StoredClass> known = new ArrayList<>();
-        scan = new Scan(number -> {
+        valueSkipper = new ValueSkipper(number -> {
             while (known.size() <= number - DescriptorTable.FIRST) {
                 known.add(new StoredClass(table.classes().descriptor(DescriptorTable.FIRST + known.size())));
             }
@@ -116,7 +117,7 @@ public final class EditHistories {
     }
 
     /**
-     * Causes each object to be written whole at its next change. Keeps the field histories, which an {@link Audit}
+     * Causes each object to be written whole at its next change. Keeps the field histories, which an {@link ReflectiveWriteScan}
      * compares with the objects to find unreported writes.
      */
     public void forgetEdits() {
@@ -253,7 +254,7 @@ public final class EditHistories {
         history.noteLength(body.length);
         boolean keepsCopy = reserveCopy(collection);
         if (keepsCopy) {
-            history.keepCopy(new PieceTable(body, serializer.descriptor(), scan));
+            history.keepCopy(new PieceTable(body, serializer.descriptor(), valueSkipper));
         }
         history.reset(history.count); // All readers have this revision.
         return history;

@@ -281,7 +281,7 @@ public final class EditWriter {
             if (body.length > EditHistory.MAX_BYTES) {
                 return null;
             }
-            PieceTable contents = new PieceTable(body, serializer.descriptor(), histories.scan);
+            PieceTable contents = new PieceTable(body, serializer.descriptor(), histories.valueSkipper);
             ElementBlock unused = contents.flatten(); // Throws now if the elements cannot be indexed.
             finder.addDifference(before, contents, history);
             return contents;
@@ -334,7 +334,7 @@ public final class EditWriter {
             return writeRevision(history, length);
         }
         history.noteLength(length);
-        history.keepCopy(new PieceTable(body, serializer.descriptor(), histories.scan));
+        history.keepCopy(new PieceTable(body, serializer.descriptor(), histories.valueSkipper));
         return history;
     }
 

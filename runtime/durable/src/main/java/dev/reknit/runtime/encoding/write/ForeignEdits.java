@@ -106,7 +106,7 @@ public final class ForeignEdits {
         boolean unused = table.trial().tryWriting(to -> {
             serializer.write(collection, to);
             encoded[0] =
-                    new PieceTable(Arrays.copyOf(to.bytes(), to.length()), serializer.descriptor(), histories.scan);
+                    new PieceTable(Arrays.copyOf(to.bytes(), to.length()), serializer.descriptor(), histories.valueSkipper);
             return true;
         });
         return encoded[0];

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #finish} flushes the records, which the caller then stores.
  *   <li>For the journal, {@link #logged} or {@link #discard} reports the outcome. The table has counted the new objects
  *       as saved since they were queued.
- *   <li>{@link #look} returns the verification that finds writes which other threads have made meanwhile.
+ *   <li>{@link #verifier} returns the verification that finds writes which other threads have made meanwhile.
  * </ol>
  */
 public final class GraphEncoding {
@@ -64,7 +64,7 @@ public final class GraphEncoding {
     /** Writes <i>edits</i>, the changed ranges of a collection; null to write collections only whole or by key. */
     private @Nullable EditWriter edits;
 
-    private @Nullable SecondLook verification;
+    private @Nullable EncodingVerifier verification;
 
     /** The object whose encoding has failed. */
     private @Nullable Object refused;
@@ -128,7 +128,7 @@ public final class GraphEncoding {
     }
 
     /**
-     * Begins the next encoding {@linkplain #forLog for the journal}. The {@linkplain #look verification} of the
+     * Begins the next encoding {@linkplain #forLog for the journal}. The {@linkplain #verifier verification} of the
      * previous one must be complete.
      */
     public void restart() {
@@ -293,9 +293,9 @@ public final class GraphEncoding {
      *
      * @param objects the records of type {@link RecordSink#OBJECTS}, in order
      */
-    public SecondLook look(List<byte[]> objects) {
+    public EncodingVerifier verifier(List<byte[]> objects) {
         if (verification == null) {
-            verification = new SecondLook(table, written(), keyedChanges, edits == null ? Map.of() : edits.edited());
+            verification = new EncodingVerifier(table, written(), keyedChanges, edits == null ? Map.of() : edits.edited());
         }
         verification.begin(objects);
         return verification;

@@ -8,8 +8,8 @@ import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.CopyRules;
-import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.collections.KeyCount;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The registry of the objects in one <i>graph</i>: a durable object with the objects that it leads to. It gives each
  * object an id, its <i>number</i>, knows which objects are saved, and arranges that their changes are detected. The
- * caller holds the graph's lock. Only the {@link #keeper() keeper} may be notified from any thread.
+ * caller holds the graph's lock. Only the {@link #changeTracker() keeper} may be notified from any thread.
  *
  * <h2>Numbers</h2>
  *
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>An object with write barriers stores its number in a field of its own, its {@linkplain Marked mark}. While it
- *       is <i>watched</i>, it reports its next write to the table's {@link TableKeeper}, which calls the {@link
+ *       is <i>watched</i>, it reports its next write to the table's {@link TableChangeTracker}, which calls the {@link
  *       Listener}.
  *   <li>All other objects are <i>compared</i>: arrays, most mutable JDK objects, and objects that unwoven code may
  *       write. {@link ComparedObjects} holds their numbers, each with a <i>fingerprint</i>: a hash of the object's last
@@ -67,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObjectTable extends Numbers {
     /** Receives the writes of the watched objects, and reads and writes their marks. */
-    private final TableKeeper keeper;
+    private final TableChangeTracker changeTracker;
 
     private final ComparedObjects compared = new ComparedObjects();
 
@@ -114,7 +114,7 @@ public final class ObjectTable extends Numbers {
     // ---- data of single features, which the numbering does not depend on
 
     /**
-     * The fingerprints of the saved woven objects. Unlike those in {@link #compared}, only an {@link Audit} reads them.
+     * The fingerprints of the saved woven objects. Unlike those in {@link #compared}, only an {@link ReflectiveWriteScan} reads them.
      */
     private Fingerprints auditFingerprints = new Fingerprints();
 
@@ -154,7 +154,7 @@ public final class ObjectTable extends Numbers {
         default void reordered(Object table) {}
 
         /** Called after a call on another object has ended and rolled back its writes. May block. */
-        default void takenBackByAnother() {}
+        default void rolledBackByAnother() {}
 
         /** Called if the graph may be half rolled back, and must not be saved. Must not depend on free heap. */
         default void rollbackFailed() {}
@@ -187,7 +187,7 @@ public final class ObjectTable extends Numbers {
 
     /** Creates an empty table that reports writes to a listener. */
     public ObjectTable(Listener listener) {
-        keeper = new TableKeeper(listener);
+        changeTracker = new TableChangeTracker(listener);
     }
 
     /** Creates a read-only table, which changes no marks, for a graph that another table owns. */
@@ -204,13 +204,13 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Returns the keeper that this table's marks refer to. */
-    public Keeper keeper() {
-        return keeper;
+    public ChangeTracker changeTracker() {
+        return changeTracker;
     }
 
     /** Returns the listener behind a keeper, or null if the keeper does not belong to an {@code ObjectTable}. */
-    public static @Nullable Listener listener(Keeper keeper) {
-        return keeper instanceof TableKeeper own ? own.listener : null;
+    public static @Nullable Listener listener(ChangeTracker tracker) {
+        return tracker instanceof TableChangeTracker own ? own.listener : null;
     }
 
     public ClassTable classes() {
@@ -237,7 +237,7 @@ public final class ObjectTable extends Numbers {
         if (!(object instanceof Marked marked)) {
             return compared.find(object);
         }
-        long inMark = keeper.number(marked);
+        long inMark = changeTracker.number(marked);
         return inMark == 0 && comparesMarkedObjects ? compared.find(object) : inMark;
     }
 
@@ -297,7 +297,7 @@ public final class ObjectTable extends Numbers {
                 && number != 0
                 && reloaded != null
                 && object instanceof Marked part
-                && Keeper.isShared(part)) {
+                && ChangeTracker.isShared(part)) {
             addForeign(part);
         }
         return isSavedNumber(number) ? noteReferred(number) : -markSaved(object, number);
@@ -313,7 +313,7 @@ public final class ObjectTable extends Numbers {
             put(object, number);
             return number;
         }
-        if (!isReadOnly && object instanceof Marked marked && keeper.number(marked) == 0) {
+        if (!isReadOnly && object instanceof Marked marked && changeTracker.number(marked) == 0) {
             boolean unused = claim(marked, known); // The object had left the graph, and has returned.
         }
         watch(object, known);
@@ -336,9 +336,9 @@ public final class ObjectTable extends Numbers {
      * number.
      */
     private boolean claim(Marked object, long number) {
-        boolean owns = keeper.takeOver(object, number);
+        boolean owns = changeTracker.takeOver(object, number);
         // Either a former owner remains as a sharer, or this table has to become one.
-        boolean isInOtherGraphs = owns ? Keeper.isShared(object) : keeper.share(object);
+        boolean isInOtherGraphs = owns ? ChangeTracker.isShared(object) : changeTracker.share(object);
         if (isInOtherGraphs) {
             sharedWithOthers.add(object);
         }
@@ -352,7 +352,7 @@ public final class ObjectTable extends Numbers {
             comparesMarkedObjects = true;
             return;
         }
-        keeper.listener.numbered(object);
+        changeTracker.listener.numbered(object);
         if (reloaded != null) {
             reloaded.removeReplaced(object);
         }
@@ -479,8 +479,8 @@ public final class ObjectTable extends Numbers {
         if (!(object instanceof Marked marked)) {
             return false;
         }
-        boolean isWatchedForThisTable = isWatched(marked) && keeper.keeps(marked);
-        return isWatchedForThisTable || keeper.keep(marked, keeper.number(marked));
+        boolean isWatchedForThisTable = isWatched(marked) && changeTracker.keeps(marked);
+        return isWatchedForThisTable || changeTracker.keep(marked, changeTracker.number(marked));
     }
 
     /** Makes a numbered object report its next write. Does nothing for an object without a mark. */
@@ -489,11 +489,11 @@ public final class ObjectTable extends Numbers {
             return;
         }
         // The result of keep() only says whether the mark holds the number, which put() has already dealt with.
-        if (!isWatched(marked) && keeper.number(marked) == number) {
-            boolean unused = keeper.keep(marked, number); // A write to this table's object has ended the watch.
-        } else if (!isReadOnly && Keeper.isShared(marked)) {
+        if (!isWatched(marked) && changeTracker.number(marked) == number) {
+            boolean unused = changeTracker.keep(marked, number); // A write to this table's object has ended the watch.
+        } else if (!isReadOnly && ChangeTracker.isShared(marked)) {
             // The mark of a shared object may belong to another table, so only the watch is renewed.
-            boolean unused = keeper.keep(marked, keeper.number(marked));
+            boolean unused = changeTracker.keep(marked, changeTracker.number(marked));
         }
     }
 
@@ -506,12 +506,12 @@ public final class ObjectTable extends Numbers {
 
     /** Returns whether any object must be compared to detect its changes. */
     public boolean compares() {
-        return compared.places() > 0 || keeper.hasExposedKeySets();
+        return compared.places() > 0 || changeTracker.hasExposedKeySets();
     }
 
     /** Returns whether the compared objects are compared on every call: they are small, or in a shared object. */
     public boolean comparesLittle() {
-        return (compared.isSmall() && keeper.listener.allowsFallbacks()) || (reloaded != null && reloaded.isShared);
+        return (compared.isSmall() && changeTracker.listener.allowsFallbacks()) || (reloaded != null && reloaded.isShared);
     }
 
     /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */
@@ -563,7 +563,7 @@ public final class ObjectTable extends Numbers {
      */
     public void compare(Predicate<Object> known, Consumer<Object> changed) {
         // Concurrent maps can change through their key sets, which only a KeyCount detects.
-        keeper.compareKeyCounts(changed);
+        changeTracker.compareKeyCounts(changed);
         compared.compare(trial, known, changed);
     }
 
@@ -613,8 +613,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Weakens all references to compared objects, so that unused ones can be garbage collected. */
-    public void letGo() {
-        while (letGo(Integer.MAX_VALUE)) {}
+    public void release() {
+        while (release(Integer.MAX_VALUE)) {}
     }
 
     /**
@@ -623,25 +623,25 @@ public final class ObjectTable extends Numbers {
      *
      * @return whether strong references remain
      */
-    public boolean letGo(int max) {
+    public boolean release(int max) {
         return compared.weaken(max);
     }
 
     // ---- taking fingerprints
 
     /** Takes the first fingerprint of the objects that have none yet. */
-    public void lookAtNew() {
+    public void fingerprintNew() {
         compared.fingerprintNew(trial);
     }
 
     /**
-     * Stores the current fingerprint of a woven object, with which an {@link Audit} later compares it. Does nothing for
+     * Stores the current fingerprint of a woven object, with which an {@link ReflectiveWriteScan} later compares it. Does nothing for
      * other objects.
      */
     public void expect(Object object) {
         long number = wovenNumber(object);
         if (number != 0 && trial.write(object)) {
-            auditFingerprints.put(number, trial.print());
+            auditFingerprints.put(number, trial.fingerprint());
         }
     }
 
@@ -650,19 +650,19 @@ public final class ObjectTable extends Numbers {
         long number = wovenNumber(object);
         if (number != 0) {
             if (saved.has(number)) {
-                auditFingerprints.put(number, trial.print());
+                auditFingerprints.put(number, trial.fingerprint());
             }
             return;
         }
         int place = compared.place(object); // Its index among the compared objects; negative if it is not one.
         if (place >= 0) {
-            compared.fingerprint(place, trial.print());
+            compared.fingerprint(place, trial.fingerprint());
         }
     }
 
     /** Returns the number of a woven object that reports its writes to this table; 0 for other objects. */
     private long wovenNumber(Object object) {
-        return object instanceof Saveable && reportsWrites(object) ? keeper.number((Marked) object) : 0;
+        return object instanceof Saveable && reportsWrites(object) ? changeTracker.number((Marked) object) : 0;
     }
 
     Fingerprints fingerprints() {
@@ -670,8 +670,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Returns a fingerprint of an object that does not depend on object numbers; 0 if the object cannot be saved. */
-    public long print(Object object) {
-        return trial.writeByIdentity(object) ? trial.print() : 0;
+    public long fingerprint(Object object) {
+        return trial.writeByIdentity(object) ? trial.fingerprint() : 0;
     }
 
     /** Returns the number of bytes that the last fingerprint covered. */
@@ -723,7 +723,7 @@ public final class ObjectTable extends Numbers {
      */
     public void search(Object root, Set<Object> parts, Consumer<Object> reached) {
         GraphWalk walk = new GraphWalk(this, root);
-        keeper.takeOverReachable(walk, parts, reached);
+        changeTracker.takeOverReachable(walk, parts, reached);
         // An unreadable object may refer to any of the remaining parts, so all of them count as reachable.
         if (walk.isIncomplete()) {
             parts.forEach(reached);
@@ -743,8 +743,8 @@ public final class ObjectTable extends Numbers {
      * them while the object was elsewhere.
      */
     void shareUnmarkedIn(Object part) {
-        if (keeper.sharesWithOthers(part) && keeper.allowsTakeover()) {
-            keeper.shareUnmarkedWithin(part, this);
+        if (changeTracker.sharesWithOthers(part) && changeTracker.allowsTakeover()) {
+            changeTracker.shareUnmarkedWithin(part, this);
         }
     }
 

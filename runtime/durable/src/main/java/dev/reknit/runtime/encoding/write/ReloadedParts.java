@@ -3,11 +3,11 @@ package dev.reknit.runtime.encoding.write;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.encoding.types.Saveable;
-import dev.reknit.runtime.encoding.types.Settling;
+import dev.reknit.runtime.encoding.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -43,7 +43,7 @@ public final class ReloadedParts {
 
     /** Returns whether an object is saved field by field, but is not woven, a record or of a supported library. */
     public static boolean isUnwoven(Object object) {
-        return !(object instanceof Saveable || object instanceof Record) && Settling.concerns(object);
+        return !(object instanceof Saveable || object instanceof Record) && AfterRecoveryStep.concerns(object);
     }
 
     /** Takes over the replaced objects from the table that the graph had before a reload. */
@@ -88,7 +88,7 @@ public final class ReloadedParts {
 
     /** Keeps a part of an earlier state out of a shared object, since it may have a rejected edit or lack a change. */
     public void checkAdded(Object part) {
-        if (isShared && (isReplaced(part) || Keeper.isOrphan(part)) && !FixedObjects.isFixed(part)) {
+        if (isShared && (isReplaced(part) || ChangeTracker.isOrphan(part)) && !FixedObjects.isFixed(part)) {
             throw new RefusedCallException("The call was rolled back: it would store an outdated "
                     + part.getClass().getTypeName() + ". Get and change the part in one transaction, or change a copy");
         }

@@ -129,7 +129,7 @@ public final class TrialEncoding {
     }
 
     /** Returns a fingerprint of the encoded bytes, which is never 0. */
-    public long print() {
+    public long fingerprint() {
         byte[] bytes = to.bytes();
         int length = to.length();
         long hash = length * FACTOR;

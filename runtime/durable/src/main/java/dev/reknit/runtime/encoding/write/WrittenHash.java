@@ -395,7 +395,7 @@ public final class WrittenHash implements WrittenValues {
     private boolean isOwnedElseMarkUnknown(Object woven, HashedClass type) {
         // A mark of 0 means that no state has the object yet.
         if (type.isMarked
-                && (((Marked) woven).reknit$mark() == 0 || table.keeper().keeps((Marked) woven))) {
+                && (((Marked) woven).reknit$mark() == 0 || table.changeTracker().keeps((Marked) woven))) {
             return true;
         }
         markUnknown();

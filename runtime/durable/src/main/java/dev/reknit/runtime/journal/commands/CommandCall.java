@@ -233,17 +233,17 @@ public final class CommandCall extends JournalGate.JournaledCall {
     private void beginBody() {
         UndoLog log = Objects.requireNonNull(this.log);
         hashBefore = Objects.requireNonNull(journal).hash();
-        log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
+        log.beginEntry(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(this);
-        log.end(argumentObjects.isEmpty() ? CALL : CALL_WITH_OBJECTS);
-        changesStart = log.mark();
+        log.endEntry(argumentObjects.isEmpty() ? CALL : CALL_WITH_OBJECTS);
+        changesStart = log.endPosition();
         WrittenHash hash = Objects.requireNonNull(owner).writtenHash();
         if (writtenHash != hash) {
             writtenHash = hash;
         }
         if (hash != null) {
             hash.begin(/* isReplay= */ newInputs == null);
-            log.beginRepeatable(hash);
+            log.beginReplayable(hash);
         }
     }
 
@@ -300,7 +300,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** Ends the body: stops hashing its writes, and unbinds the time and randomness of a new call. */
     private void leave() {
         if (writtenHash != null) {
-            Objects.requireNonNull(log).endRepeatable();
+            Objects.requireNonNull(log).endReplayable();
         }
         if (newInputs != null) {
             Objects.requireNonNull(current).leave();
@@ -318,17 +318,17 @@ public final class CommandCall extends JournalGate.JournaledCall {
                 Objects.requireNonNull(owner).handedOut(Objects.requireNonNull(result));
             }
             UndoLog log = Objects.requireNonNull(this.log);
-            Done done = journal.lastDone(); // The journal's reusable digest, which is overwritten here.
+            CallDigest digest = journal.lastDigest(); // The journal's reusable digest, which is overwritten here.
             if (journal.isOfFirstVersion()) {
-                done.digestAsFirstVersion(log, changesStart, hashBefore, resultHash);
+                digest.digestAsFirstVersion(log, changesStart, hashBefore, resultHash);
             } else {
-                done.digest(log, copiesStart, changesStart, hashBefore, resultHash, comparableHash());
+                digest.digest(log, copiesStart, changesStart, hashBefore, resultHash, comparableHash());
                 // Recovery may restore an untracked collection as a tracked one, whose changes hash differently.
                 if (!isReplay && log.hasChangedTouchedCollection()) {
-                    done.forgetCollections();
+                    digest.forgetCollections();
                 }
             }
-            hashAfter = done.after();
+            hashAfter = digest.after();
             if (newInputs != null) {
                 append(journal, newInputs);
             }
@@ -375,7 +375,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
             journal.hash(hashBefore);
         }
         if (newInputs == null) { // A replay.
-            journal.takenBack();
+            journal.rolledBack();
         } else if (position != 0) {
             abort(journal);
         }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.journal.commands;
 
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.Region;
+import dev.reknit.runtime.journal.LocaleDefaults;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -72,7 +72,7 @@ public record Entry(
                 secret == null ? null : UuidSecret.read(secret));
     }
 
-    RecordedInputs inputs(@Nullable Region region) {
-        return new RecordedInputs(millis, nanos, seed, secret, region);
+    RecordedInputs inputs(@Nullable LocaleDefaults localeDefaults) {
+        return new RecordedInputs(millis, nanos, seed, secret, localeDefaults);
     }
 }

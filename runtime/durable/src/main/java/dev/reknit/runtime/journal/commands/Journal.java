@@ -13,8 +13,8 @@ import dev.reknit.runtime.journal.ReplayResult;
 import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.journal.records.JournaledMethods;
+import dev.reknit.runtime.journal.records.LocaleDefaults;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.Region;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.RecordReader;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link #enter}, which chooses the call's time and randomness.
  *   <li>{@link #arguments} and {@link #prepare}, which encode the arguments before the body can change them.
- *   <li>{@link #lastDone} after the body has returned, to store the call's digest: the hashes of its effects.
+ *   <li>{@link #lastDigest} after the body has returned, to store the call's digest: the hashes of its effects.
  *   <li>{@link #append}, which writes the entry, and {@link #keepDone}, which advances the hash by that digest.
  *   <li>{@link #awaitCall}, after it has released the lock.
  *   <li>{@link #abort}, if an enclosing call is rolled back later.
@@ -57,9 +57,9 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link Replay} or {@link OrderedCalls} calls {@link #replayNext}, and invokes the method.
  *   <li>The {@link CommandCall} consumes the flag by {@link #takeReplaying}, and calls {@link #reachReplayed}. It
- *       computes the digest, but appends nothing. It reports a rollback by {@link #takenBack}.
+ *       computes the digest, but appends nothing. It reports a rollback by {@link #rolledBack}.
  *   <li>The invoker calls {@link #takeReplaying} too: if the flag is still set, the body was never reached.
- *       {@link Replay} then compares {@link #lastDone} with the entry, unless the call {@link #wasTakenBack}.
+ *       {@link Replay} then compares {@link #lastDigest} with the entry, unless the call {@link #wasRolledBack}.
  * </ol>
  *
  * @hidden Internal; not part of the API.
@@ -99,7 +99,7 @@ public final class Journal {
     private int declaredClassCount = UNDECLARED;
 
     /** The time zone and locales of the last declaration; null until a call has read them. */
-    private @Nullable Region region;
+    private @Nullable LocaleDefaults localeDefaults;
 
     // The state of the call that is being replayed. replayNext initializes all four fields.
 
@@ -126,7 +126,7 @@ public final class Journal {
         /** Finds the arguments that are parts of the state. An entry has their numbers instead of their contents. */
         private final Identities identities = new Identities();
 
-        private final Done done = new Done();
+        private final CallDigest digest = new CallDigest();
         private final long seed = ThreadLocalRandom.current().nextLong();
         private final RecordedInputs inputs = new RecordedInputs(seed);
         private final RecordWriter writeCall = to -> arguments.writeTo(to, /* secret= */ null, identities);
@@ -348,22 +348,22 @@ public final class Journal {
     }
 
     /** Returns the digest of the call that returned last. */
-    public Done lastDone() {
-        return buffers().done;
+    public CallDigest lastDigest() {
+        return buffers().digest;
     }
 
     /**
-     * Appends the entry of the prepared call, after it has returned and {@linkplain #lastDone its digest} was computed.
+     * Appends the entry of the prepared call, after it has returned and {@linkplain #lastDigest its digest} was computed.
      *
      * @throws StoreException if the entry was not appended; the caller rolls the call back
      */
     public long append(JournaledMethod method, RecordedInputs callInputs) {
         CommandBuffers reused = buffers();
         try {
-            Region usedRegion = callInputs.regionIfAsked();
+            LocaleDefaults usedLocaleDefaults = callInputs.localeDefaultsIfAsked();
             // A replay takes the time zone and locales from the last declaration.
-            if (usedRegion != null && !usedRegion.equals(region)) {
-                region = usedRegion;
+            if (usedLocaleDefaults != null && !usedLocaleDefaults.equals(localeDefaults)) {
+                localeDefaults = usedLocaleDefaults;
                 declare();
             }
             Entry.write(
@@ -372,8 +372,8 @@ public final class Journal {
                     method.number(),
                     callInputs,
                     hash(),
-                    reused.done.after(),
-                    reused.done.collections());
+                    reused.digest.after(),
+                    reused.digest.collections());
             UuidSecret secret = callInputs.secretIfUsed();
             RecordWriter record =
                     secret == null ? reused.writeCall : to -> reused.arguments.writeTo(to, secret, reused.identities);
@@ -391,7 +391,7 @@ public final class Journal {
 
     /** Adds the last call to the hash. */
     public void keepDone() {
-        hash(buffers().done.after());
+        hash(buffers().digest.after());
     }
 
     /**
@@ -421,7 +421,7 @@ public final class Journal {
         CommandBuffers reused = buffers();
         int known = refreshDeclaredClassCount();
         objectLog.declare(
-                Declaration.of(number(), /* isAnew= */ known == UNDECLARED, name, key, methods, region),
+                Declaration.of(number(), /* isAnew= */ known == UNDECLARED, name, key, methods, localeDefaults),
                 reused.arguments.describe(Math.max(known, 0)));
         declaredClassCount = reused.arguments.classes();
     }
@@ -472,7 +472,7 @@ public final class Journal {
      */
     public void reachReplayed(UndoLog log) {
         for (Object each : replayedParts) {
-            UndoLog.reachElement(each, log);
+            UndoLog.copyReadElement(each, log);
         }
         replayedParts = List.of();
     }
@@ -483,12 +483,12 @@ public final class Journal {
     }
 
     /** Notes that the replayed call was rolled back. */
-    public void takenBack() {
+    public void rolledBack() {
         isReplayRolledBack = true;
     }
 
     /** Returns whether the replayed call was rolled back. */
-    public boolean wasTakenBack() {
+    public boolean wasRolledBack() {
         return isReplayRolledBack;
     }
 

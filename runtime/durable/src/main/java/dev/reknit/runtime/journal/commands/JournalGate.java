@@ -6,7 +6,7 @@ import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.journal.records.JournaledMethods;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Scope;
-import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.invoke.MethodHandles;
@@ -116,9 +116,9 @@ public final class JournalGate {
         WorkflowBody.refuse(gate); // Throws only within the body of a workflow.
         UndoLog enclosingLog = UndoLog.current();
         if (enclosingLog != null && getsOwnRecord(self, enclosingLog)) {
-            enclosingLog.beforeRepeatable(); // Makes the open scopes report their changes so far.
+            enclosingLog.beforeReplayable(); // Makes the open scopes report their changes so far.
         }
-        int scopeStart = enclosingLog == null ? 0 : enclosingLog.mark();
+        int scopeStart = enclosingLog == null ? 0 : enclosingLog.endPosition();
         Scope scope = gate.open(self, /* arguments= */ null);
         UndoLog log = scope.log();
         JournalOwner owner = log == null ? null : JournalOwner.of(self);
@@ -132,7 +132,7 @@ public final class JournalGate {
 
     /** Returns whether a call within other scopes gets a record of its own. */
     private static boolean getsOwnRecord(Object self, UndoLog enclosingLog) {
-        return enclosingLog.unit() == null && !JournalOwner.isInCall() && JournalOwner.of(self) != null;
+        return enclosingLog.transaction() == null && !JournalOwner.isInCall() && JournalOwner.of(self) != null;
     }
 
     /** Called before {@link #openWithMonitor}, as {@link CheckpointGate#approach}. */
@@ -169,7 +169,7 @@ public final class JournalGate {
     private JournaledCall open(JournalOwner owner, Scope scope, UndoLog log, int scopeStart, boolean waits) {
         Journal journal = owner.journal();
         JournaledMethod method = method(journal.methods());
-        if (log.unit() != null) {
+        if (log.transaction() != null) {
             journal.log().checkOpen(method); // The atomic unit commits the changes.
             return new JournaledCall(scope);
         }
@@ -207,10 +207,10 @@ public final class JournalGate {
      * One call of a journaled method, for one thread. This class itself only ends the scope, as needed for a call that
      * writes no record of its own.
      *
-     * <p>It extends {@code Several}, a group of objects in the undo log, because a command puts itself into that log to
+     * <p>It extends {@code UndoGroup}, a group of objects in the undo log, because a command puts itself into that log to
      * report the objects among its arguments.
      */
-    public static class JournaledCall extends Several {
+    public static class JournaledCall extends UndoGroup {
         private final Scope scope;
 
         /** Creates a call that ends a scope. */

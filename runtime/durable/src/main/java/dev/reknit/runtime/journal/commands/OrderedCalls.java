@@ -12,8 +12,8 @@ import dev.reknit.runtime.encoding.write.CallEncoding;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.records.JournaledMethod;
+import dev.reknit.runtime.journal.records.LocaleDefaults;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.Region;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
@@ -84,7 +84,7 @@ public final class OrderedCalls {
     /** Caches of the parts of the last call, which the next call most likely shares. */
     private final LastDecoded<EntryInvoker> lastInvoker = new LastDecoded<>();
 
-    private final LastDecoded<Region> lastRegion = new LastDecoded<>();
+    private final LastDecoded<LocaleDefaults> lastLocaleDefaults = new LastDecoded<>();
     private final LastDecoded<CallDecoding> lastClasses = new LastDecoded<>();
 
     /** Submits calls for execution by every process. */
@@ -132,7 +132,7 @@ public final class OrderedCalls {
                     + ", which is replayed on each machine, or after a crash. Call it after that, from a"
                     + " method that is not journaled");
         }
-        if (log != null && log.unit() != null) {
+        if (log != null && log.transaction() != null) {
             throw new IllegalStateException(method + " on " + journal
                     + " is called by an @Atomic method, and other machines could not roll it back. Call it before"
                     + " or after that");
@@ -197,10 +197,10 @@ public final class OrderedCalls {
         try (DataOutputStream to = new DataOutputStream(bytes)) {
             to.write(head);
             to.writeLong(ThreadLocalRandom.current().nextLong());
-            Region region = Region.now();
-            to.writeUTF(region.zone());
-            to.writeUTF(region.locale().toLanguageTag());
-            to.writeUTF(region.format().toLanguageTag());
+            LocaleDefaults localeDefaults = LocaleDefaults.now();
+            to.writeUTF(localeDefaults.zone());
+            to.writeUTF(localeDefaults.locale().toLanguageTag());
+            to.writeUTF(localeDefaults.format().toLanguageTag());
             writeClassesAndValues(classes, arguments.bytes(), length, to);
             return bytes.toByteArray();
         } catch (IOException impossible) {
@@ -245,12 +245,12 @@ public final class OrderedCalls {
                 new DataInputStream(new ByteArrayInputStream(call, bytes.position(), bytes.remaining()))) {
             EntryInvoker invoker = lastInvoker.read(call, from, this::readInvoker);
             long seed = from.readLong();
-            Region region = lastRegion.read(call, from, OrderedCalls::readRegion);
+            LocaleDefaults localeDefaults = lastLocaleDefaults.read(call, from, OrderedCalls::readLocaleDefaults);
             JournaledMethod method = Replay.method(/* position= */ 0, invoker);
             @Nullable Object[] arguments = readArguments(call, from, invoker);
             given.accept(arguments);
             RecordedInputs inputs =
-                    new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), seed, secret, region);
+                    new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), seed, secret, localeDefaults);
             return invoke(self, method, arguments, inputs);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -272,11 +272,11 @@ public final class OrderedCalls {
         return new DeclaredMethod(name, version, signature, parameters);
     }
 
-    private static Region readRegion(DataInputStream from) throws IOException {
+    private static LocaleDefaults readLocaleDefaults(DataInputStream from) throws IOException {
         String zone = from.readUTF();
         Locale locale = Locale.forLanguageTag(from.readUTF());
         Locale format = Locale.forLanguageTag(from.readUTF());
-        return new Region(zone, locale, format);
+        return new LocaleDefaults(zone, locale, format);
     }
 
     private @Nullable Object[] readArguments(byte[] call, DataInputStream from, EntryInvoker invoker)

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.journal.records.Region;
+import dev.reknit.runtime.journal.LocaleDefaults;
 import dev.reknit.runtime.state.Digest;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -49,7 +49,7 @@ public final class RecordedInputs {
     private long seed;
 
     /** The time zone and locales. Null until the call reads them, unless they were recorded. */
-    private @Nullable Region region;
+    private @Nullable LocaleDefaults localeDefaults;
 
     /**
      * The original inputs that this instance repeats, which must record any reading of the region; null if this
@@ -100,7 +100,7 @@ public final class RecordedInputs {
         millis = System.currentTimeMillis();
         seed = newSeed;
         hasNanos = false;
-        region = null;
+        localeDefaults = null;
         nanoReadings = 0;
         generator = null;
         secret = null;
@@ -116,15 +116,15 @@ public final class RecordedInputs {
      * @param millis since 1970-01-01T00:00Z
      * @param nanos by {@link System#nanoTime}
      * @param secret null if the entry has none
-     * @param region null for the defaults of this process when they are first read
+     * @param localeDefaults null for the defaults of this process when they are first read
      */
-    public RecordedInputs(long millis, long nanos, long seed, @Nullable UuidSecret secret, @Nullable Region region) {
+    public RecordedInputs(long millis, long nanos, long seed, @Nullable UuidSecret secret, @Nullable LocaleDefaults localeDefaults) {
         this.millis = millis;
         this.firstNanos = nanos;
         this.hasNanos = true;
         this.seed = seed;
         this.secret = secret;
-        this.region = region;
+        this.localeDefaults = localeDefaults;
     }
 
     /** Returns a copy of these inputs that repeats the same values from the start, for another replica. */
@@ -167,18 +167,18 @@ public final class RecordedInputs {
     }
 
     /** Returns the time zone and locales, which the entry then has to record. */
-    public Region region() {
-        Region known = region;
+    public LocaleDefaults localeDefaults() {
+        LocaleDefaults known = localeDefaults;
         if (known == null) {
-            known = repeated == null ? Region.now() : repeated.region();
-            region = known;
+            known = repeated == null ? LocaleDefaults.now() : repeated.localeDefaults();
+            localeDefaults = known;
         }
         return known;
     }
 
     /** Returns the region if the call has read it; otherwise null. */
-    public @Nullable Region regionIfAsked() {
-        return region;
+    public @Nullable LocaleDefaults localeDefaultsIfAsked() {
+        return localeDefaults;
     }
 
     /** Returns the next reading in place of {@link System#nanoTime}, a microsecond after the previous one. */

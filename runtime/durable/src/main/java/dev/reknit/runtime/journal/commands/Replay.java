@@ -8,7 +8,7 @@ import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordSource;
-import dev.reknit.runtime.journal.records.Region;
+import dev.reknit.runtime.journal.LocaleDefaults;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #checkBefore} compares the {@link Journal}'s running hash with the one that the original started from. A
  *       difference at the first call means that records are missing; a later one is a divergence.
  *   <li>The woven method is invoked with the recorded arguments, time and randomness. {@link Journal#replayNext} tells
- *       its gate to append nothing, and to leave the digest of the call in {@link Journal#lastDone}.
+ *       its gate to append nothing, and to leave the digest of the call in {@link Journal#lastDigest}.
  *   <li>{@link #compare} checks that digest against the entry.
  * </ol>
  *
@@ -87,7 +87,7 @@ public final class Replay implements RecordReader {
     private @Nullable EntryInvoker lastInvoker;
 
     /** The time zone and locales of the original calls; null if they were not recorded. */
-    private @Nullable Region region;
+    private @Nullable LocaleDefaults localeDefaults;
 
     /** See {@link Declaration#restoresTransients}. */
     private boolean restoresTransients;
@@ -145,7 +145,7 @@ public final class Replay implements RecordReader {
         for (DeclaredMethod each : declaration.methods()) {
             invokers.add(EntryInvoker.of(each, journal.methods()));
         }
-        region = declaration.region();
+        localeDefaults = declaration.localeDefaults();
         restoresTransients = declaration.restoresTransients();
         if (declaration.isAnew()) {
             isDeclared = true;
@@ -273,7 +273,7 @@ public final class Replay implements RecordReader {
     private void invoke(
             long position, Entry entry, JournaledMethod method, @Nullable Object[] values, Collection<Object> parts) {
         CurrentCall current = CurrentCall.ofThread();
-        current.enter(journal, entry.inputs(region));
+        current.enter(journal, entry.inputs(localeDefaults));
         journal.replayNext(entry, parts);
         Throwable thrown = null;
         boolean keptTransients = TransientLog.keep(!restoresTransients);
@@ -293,14 +293,14 @@ public final class Replay implements RecordReader {
         if (thrown != null) {
             throw failureOfCall(position, entry, method, thrown);
         }
-        if (!journal.wasTakenBack()) { // A call that was rolled back leaves nothing to compare.
+        if (!journal.wasRolledBack()) { // A call that was rolled back leaves nothing to compare.
             compare(position, entry, method);
         }
     }
 
     /** Compares a replayed call with its entry, and reports a divergence or an incomplete comparison. */
     private void compare(long position, Entry entry, JournaledMethod method) {
-        Done digest = journal.lastDone();
+        CallDigest digest = journal.lastDigest();
         if (!digest.isAs(entry)) {
             reportDivergence(position, method.toString(), entry.after());
             return;

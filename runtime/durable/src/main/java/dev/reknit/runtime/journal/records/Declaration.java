@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the name of the object's class in the store
  * @param key the object's key; null if it is the only one of its name
  * @param methods in the order of those indexes
- * @param region the time zone and locales of the following calls; null if they were not recorded
+ * @param localeDefaults the time zone and locales of the following calls; null if they were not recorded
  * @param restoresTransients whether their failed nested calls have restored transient fields; false up to 0.1.0-M11
  */
 public record Declaration(
@@ -25,7 +25,7 @@ public record Declaration(
         String name,
         @Nullable String key,
         List<DeclaredMethod> methods,
-        @Nullable Region region,
+        @Nullable LocaleDefaults localeDefaults,
         boolean restoresTransients) {
     private static final int HAS_KEY = 1;
     private static final int ANEW = 2;
@@ -59,7 +59,7 @@ public record Declaration(
             String name,
             @Nullable String key,
             JournaledMethods methods,
-            @Nullable Region region) {
+            @Nullable LocaleDefaults localeDefaults) {
         List<DeclaredMethod> declared = new ArrayList<>();
         for (JournaledMethod each : methods.all()) {
             List<String> parameters = new ArrayList<>();
@@ -68,7 +68,7 @@ public record Declaration(
             }
             declared.add(new DeclaredMethod(each.name(), each.version(), each.signature(), parameters));
         }
-        return new Declaration(object, isAnew, name, key, declared, region, /* restoresTransients= */ true);
+        return new Declaration(object, isAnew, name, key, declared, localeDefaults, /* restoresTransients= */ true);
     }
 
     /** Returns the id of the object, given the position of this declaration. */
@@ -78,7 +78,7 @@ public record Declaration(
 
     public void write(ByteBuffer to) {
         to.putLong(object);
-        int flags = (key == null ? 0 : HAS_KEY) | (isAnew ? ANEW : 0) | (region == null ? 0 : HAS_REGION);
+        int flags = (key == null ? 0 : HAS_KEY) | (isAnew ? ANEW : 0) | (localeDefaults == null ? 0 : HAS_REGION);
         to.put((byte) (restoresTransients ? flags | RESTORES_TRANSIENTS : flags));
         putText(to, name);
         if (key != null) {
@@ -92,10 +92,10 @@ public record Declaration(
             to.putInt(each.parameters.size());
             each.parameters.forEach(parameter -> putText(to, parameter));
         }
-        if (region != null) {
-            putText(to, region.zone());
-            putText(to, region.locale().toLanguageTag());
-            putText(to, region.format().toLanguageTag());
+        if (localeDefaults != null) {
+            putText(to, localeDefaults.zone());
+            putText(to, localeDefaults.locale().toLanguageTag());
+            putText(to, localeDefaults.format().toLanguageTag());
         }
     }
 
@@ -116,11 +116,11 @@ public record Declaration(
             }
             methods.add(new DeclaredMethod(method, version, signature, parameters));
         }
-        Region region = (flags & HAS_REGION) == 0
+        LocaleDefaults localeDefaults = (flags & HAS_REGION) == 0
                 ? null
-                : new Region(text(from), Locale.forLanguageTag(text(from)), Locale.forLanguageTag(text(from)));
+                : new LocaleDefaults(text(from), Locale.forLanguageTag(text(from)), Locale.forLanguageTag(text(from)));
         return new Declaration(
-                object, (flags & ANEW) != 0, name, key, methods, region, (flags & RESTORES_TRANSIENTS) != 0);
+                object, (flags & ANEW) != 0, name, key, methods, localeDefaults, (flags & RESTORES_TRANSIENTS) != 0);
     }
 
     static void putText(ByteBuffer to, String text) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.journal.records;
 
 import dev.reknit.Durability;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
@@ -34,7 +35,7 @@ public sealed interface JournalRecord {
                 ByteBuffer rest = data.duplicate();
                 yield new CheckpointPart(position, LoggedPart.read(rest), rest);
             }
-            case RecordType.UNIT -> new Unit(position, UnitRecord.read(data.duplicate()));
+            case RecordType.UNIT -> new Unit(position, TransactionRecord.read(data.duplicate()));
             case RecordType.COMMIT -> new Commit(position, CommitRecord.read(data));
             case RecordType.PACKS -> new NewestPack(position, data.getLong(at), data.getLong(at + Long.BYTES));
             case Erasure.TYPE -> Erasure.read(position, data.duplicate());
@@ -221,7 +222,7 @@ public sealed interface JournalRecord {
     }
 
     /** The outcome of a transaction whose changes are in earlier checkpoints. */
-    record Unit(long position, UnitRecord unit) implements JournalRecord {
+    record Unit(long position, TransactionRecord unit) implements JournalRecord {
         @Override
         public long millis() {
             return unit.millis();
@@ -230,7 +231,7 @@ public sealed interface JournalRecord {
         @Override
         public LongStream calledObjects() {
             return unit.kind().isKept()
-                    ? unit.parts().stream().mapToLong(UnitRecord.Part::object).distinct()
+                    ? unit.parts().stream().mapToLong(TransactionRecord.Part::object).distinct()
                     : LongStream.empty();
         }
     }

@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
  * so the library object counts as changed if any of them has changed, even if its own fields have not. The objects
  * of a woven library count as unwoven, since no store knows them.
  */
-public final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
+public final class InternalsCodec extends Codec<Object, List<SavedContents<?, ?>>> {
     public static final InternalsCodec INSTANCE = new InternalsCodec();
 
     private InternalsCodec() {}
 
     @Override
-    public List<Saved<?, ?>> read(Object object) {
+    public List<SavedContents<?, ?>> read(Object object) {
         Walk walk = new Walk();
         walk.add(object);
-        List<Saved<?, ?>> internals = new ArrayList<>();
+        List<SavedContents<?, ?>> internals = new ArrayList<>();
         for (Object next = walk.pending.poll(); next != null; next = walk.pending.poll()) {
             PartLayout layout = PartLayout.of(next);
             for (Codec<?, ?> each : layout.codecs()) {
                 // Nested library objects have this codec too. It is skipped, since this walk covers their internals.
-                Saved<?, ?> contents = each == this ? null : Saved.read(each, next, /* isPart= */ false);
+                SavedContents<?, ?> contents = each == this ? null : SavedContents.read(each, next, /* isPart= */ false);
                 if (contents != null) {
                     contents.references(walk);
                     // A container, such as a view, needs no copy; only its elements do.
@@ -46,13 +46,13 @@ public final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
 
     /** Returns whether all copied objects are unchanged. */
     @Override
-    boolean holds(Object object, List<Saved<?, ?>> saved, boolean wasRestored) {
-        return !Saved.differs(saved);
+    boolean holds(Object object, List<SavedContents<?, ?>> saved, boolean wasRestored) {
+        return !SavedContents.differs(saved);
     }
 
     @Override
-    void write(Object object, List<Saved<?, ?>> saved) {
-        saved.stream().filter(each -> !each.isUnchanged()).forEach(Saved::write);
+    void write(Object object, List<SavedContents<?, ?>> saved) {
+        saved.stream().filter(each -> !each.isUnchanged()).forEach(SavedContents::write);
     }
 
     private static final class Walk implements References {

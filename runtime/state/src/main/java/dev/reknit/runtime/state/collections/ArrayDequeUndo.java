@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.UseLog;
@@ -26,7 +26,7 @@ final class ArrayDequeUndo {
             int oldSize = (int) log.takeNumber();
             ArrayDeque<?> deque = (ArrayDeque<?>) Objects.requireNonNull(log.takeReference());
             if (deque.size() > oldSize + 1
-                    && !Births.isTemporary((TrackedArrayDeque<?>) deque, log)
+                    && !NewObjects.isTemporary((TrackedArrayDeque<?>) deque, log)
                     && UseLog.keepsOverwritten(deque, log)) {
                 return;
             }

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.UseLog;
@@ -104,7 +104,7 @@ final class ArrayListUndo {
                     (TrackedArrayList<@Nullable Object>) Objects.requireNonNull(log.takeReference());
             if (this != ADDED
                     || list.size() <= oldSize + 1
-                    || Births.isTemporary(list, log)
+                    || NewObjects.isTemporary(list, log)
                     || !UseLog.keepsOverwritten(list, log)) {
                 list.restoreEntry(from, before, oldSize);
                 list.rolledBack();

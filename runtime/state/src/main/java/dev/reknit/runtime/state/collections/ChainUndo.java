@@ -17,7 +17,7 @@ abstract class ChainUndo extends CollectionUndo {
 
     /** Logs that a key is absent. */
     static <K> void logAbsent(LinkedHashTable<K, ?> chain, K key, UndoLog log) {
-        log.begin(2, 0);
+        log.beginEntry(2, 0);
         log.put(chain);
         log.put(key);
         log.endChange(ABSENT);
@@ -25,7 +25,7 @@ abstract class ChainUndo extends CollectionUndo {
 
     /** Logs an entry, its value and its position. */
     static <K, V> void logPresent(LinkedHashTable<K, V> chain, Link<K, V> link, boolean mayMove, UndoLog log) {
-        log.begin(4, 0);
+        log.beginEntry(4, 0);
         log.put(chain);
         log.put(link);
         log.put(link.value);
@@ -35,10 +35,10 @@ abstract class ChainUndo extends CollectionUndo {
 
     /** Logs the value of an entry that was removed from its map. */
     static void logDetached(Link<?, ?> link, UndoLog log) {
-        log.begin(2, 0);
+        log.beginEntry(2, 0);
         log.put(link);
         log.put(link.value);
-        log.end(ORPHAN);
+        log.endEntry(ORPHAN);
     }
 
     /** Logs the whole table, before it is cleared. */
@@ -48,7 +48,7 @@ abstract class ChainUndo extends CollectionUndo {
             @Nullable Link<K, V> head,
             @Nullable Link<K, V> tail,
             UndoLog log) {
-        log.begin(4, 0);
+        log.beginEntry(4, 0);
         log.put(chain);
         log.put(table);
         log.put(head);

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Digested;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.DigestSelection;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
@@ -27,11 +27,11 @@ abstract class Change {
 
     /** Logs a change that is about to be made to a collection. */
     static <C extends Change> C logged(TrackedCollection collection, C change, UndoLog log) {
-        if (Births.logs((Marked) collection, log)) {
-            log.begin(2, 0);
+        if (NewObjects.logs((Marked) collection, log)) {
+            log.beginEntry(2, 0);
             log.put(collection);
             log.put(change);
-            log.end(UNDO);
+            log.endEntry(UNDO);
         }
         return change;
     }
@@ -44,7 +44,7 @@ abstract class Change {
 
         /** Excludes the entry from the hashes by which a replayed call is compared with the original. */
         @Override
-        protected boolean isIn(Digested which) {
+        protected boolean isIn(DigestSelection which) {
             return false;
         }
 

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Digested;
+import dev.reknit.runtime.state.DigestSelection;
 import dev.reknit.runtime.state.Undo;
 import java.util.Arrays;
 import java.util.Collection;
@@ -17,8 +17,8 @@ abstract class CollectionUndo extends Undo {
      * its undo entries: one for fields, and one for collections.
      */
     @Override
-    protected final boolean isIn(Digested which) {
-        return which != Digested.FIELDS;
+    protected final boolean isIn(DigestSelection which) {
+        return which != DigestSelection.FIELDS;
     }
 
     /** Returns whether a collection has these very objects, in this order. */

@@ -47,7 +47,7 @@ final class ConcurrentNodes<E> extends SpliceSource {
     /** Appends elements, and marks the logged change, if any, as done. */
     boolean addAll(Object[] added, @Nullable Change change) {
         boolean counted = beginChange();
-        boolean any = deque.addAll(new HandedArray<E>(added));
+        boolean any = deque.addAll(new ArrayArgument<E>(added));
         if (change != null) {
             change.done = any;
         }
@@ -58,7 +58,7 @@ final class ConcurrentNodes<E> extends SpliceSource {
 
     /** Removes the first element, and notes it in the logged change, if any. */
     @Nullable
-    E poll(@Nullable Taken change) {
+    E poll(@Nullable QueueRemovalUndo change) {
         boolean counted = beginChange();
         E polled = deque.pollFirst();
         if (polled != null) {
@@ -74,7 +74,7 @@ final class ConcurrentNodes<E> extends SpliceSource {
     /** Removes the last occurrence of an object. */
     void removeLast(Object element) {
         boolean counted = beginChange();
-        Offered.Same same = new Offered.Same(element, /* from= */ 0); // Matches by identity.
+        QueueAppendUndo.Same same = new QueueAppendUndo.Same(element, /* from= */ 0); // Matches by identity.
         if (deque.removeLastOccurrence(same)) {
             reportLinkedSplice(
                     /* atHead= */ false, /* atTail= */ same.skipped() == 0, /* removed= */ 1, /* added= */ 0);
@@ -88,7 +88,7 @@ final class ConcurrentNodes<E> extends SpliceSource {
      */
     boolean removeFirst(Object element, int from, Change change) {
         boolean counted = beginChange();
-        Offered.Same same = new Offered.Same(element, from);
+        QueueAppendUndo.Same same = new QueueAppendUndo.Same(element, from);
         change.done = deque.removeFirstOccurrence(same);
         if (change.done) {
             reportSplice(same.skipped(), /* removed= */ 1, /* added= */ 0);

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
@@ -33,7 +33,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private final transient long birth = Births.now();
+    private final transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.

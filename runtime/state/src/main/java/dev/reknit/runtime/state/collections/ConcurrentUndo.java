@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Digested;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.DigestSelection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.UseLog;
@@ -34,8 +34,8 @@ final class ConcurrentUndo extends Undo {
             @Nullable Object after,
             boolean isComputed,
             UndoLog log) {
-        if (Births.logs(map, log)) {
-            log.begin(4, 0);
+        if (NewObjects.logs(map, log)) {
+            log.beginEntry(4, 0);
             log.put(before);
             log.put(after);
             log.put(key);
@@ -46,7 +46,7 @@ final class ConcurrentUndo extends Undo {
 
     /** Excludes the entry from the hashes by which a replayed call is compared with the original. */
     @Override
-    protected boolean isIn(Digested which) {
+    protected boolean isIn(DigestSelection which) {
         return false;
     }
 
@@ -70,7 +70,7 @@ final class ConcurrentUndo extends Undo {
         V after = (V) log.takeReference();
         V before = (V) log.takeReference();
         V restored = map.compute(key, (same, now) -> now == after ? before : now);
-        if (this == COMPUTED && restored != before && restored != null && !Births.isTemporary(map, log)) {
+        if (this == COMPUTED && restored != before && restored != null && !NewObjects.isTemporary(map, log)) {
             UseLog.reportConflict(map, log);
         }
     }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.CopyRules;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the elements that a collection returns, if they cannot log their own changes, as a date cannot. The caller may
  * change such an element. So within a checkpointed call it is copied for a rollback, and outside of calls the
- * {@linkplain Keeper change tracker} of the durable object is notified. A collection that has never held such an
+ * {@linkplain ChangeTracker change tracker} of the durable object is notified. A collection that has never held such an
  * element skips this work.
  *
  * <p>An array list or deque also reports the indexes of its changes through this object; see {@link SpliceSource}.
@@ -38,7 +38,7 @@ final class Elements extends SpliceSource {
 
     /** Notes an element that is about to be added. */
     void noteAdded(@Nullable Object element) {
-        UndoLog.given(collection, element); // Recorded if recovery will replay the running call.
+        UndoLog.hashAdded(collection, element); // Recorded if recovery will replay the running call.
         if (!mayHoldUntracked && (CopyRules.needsCopy(element) || CopyRules.isOfWovenLibrary(element))) {
             mayHoldUntracked = true;
         }
@@ -63,10 +63,10 @@ final class Elements extends SpliceSource {
         if (mayHoldUntracked) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                UndoLog.reach(collection, element, log); // Copies it for a rollback, if it is untracked.
-                Keeper.reading(collection, element); // Notifies the keeper if no open call is on its durable object.
+                UndoLog.copyRead(collection, element, log); // Copies it for a rollback, if it is untracked.
+                ChangeTracker.reading(collection, element); // Notifies the keeper if no open call is on its durable object.
             } else {
-                Keeper.handingOut(collection, element);
+                ChangeTracker.handingOut(collection, element);
             }
         }
         return element;
@@ -79,11 +79,11 @@ final class Elements extends SpliceSource {
             UndoLog log = UndoLog.current();
             if (log != null) {
                 for (Object each : all) {
-                    UndoLog.reach(collection, each, log);
+                    UndoLog.copyRead(collection, each, log);
                 }
-                Keeper.reading(collection); // Notifies the keeper if no open call is on its durable object.
+                ChangeTracker.reading(collection); // Notifies the keeper if no open call is on its durable object.
             } else {
-                Keeper.met(collection); // Notifies the keeper that any untracked object in here may now be changed.
+                ChangeTracker.met(collection); // Notifies the keeper that any untracked object in here may now be changed.
             }
         }
         return all;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.KeyedTable;
 import java.util.Arrays;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>At each insertion, it computes the length that the JDK has chosen, which is saved with the entries.
  *   <li>Before a replayable call iterates, {@link #hasSteadyOrder} decides whether a replay will see the same order.
  *   <li>A rollback restores the entries, but may leave a longer table or a reordered bin. A replay skips the failed
- *       call, and would have neither. {@link Keeper#reordered} therefore has the table saved before the next command.
+ *       call, and would have neither. {@link ChangeTracker#reordered} therefore has the table saved before the next command.
  * </ol>
  */
 abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Object> extends MapLog<K, V> {
@@ -163,7 +163,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         remove(key);
         if (hasGrown && isSmallAndOversized()) { // A replay would not have grown the table.
             hasGrown = false;
-            Keeper.reordered(collection());
+            ChangeTracker.reordered(collection());
         }
     }
 
@@ -181,7 +181,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         // A restored value moves nothing, a single entry has only one order, and a large table is never steady.
         if (count() > oldSize && oldSize > 0 && oldSize < BinOrder.MAX_ENTRIES) {
             anyAdded = true;
-            Keeper.reordered(collection());
+            ChangeTracker.reordered(collection());
         }
     }
 }

@@ -61,7 +61,7 @@ public final class IterationOrder {
 
     /** Reports an unsteady order before woven code iterates over an object. Tracked collections report their own. */
     public static void meet(@Nullable Object any) {
-        WrittenValues call = UndoLog.repeatable(); // Null unless recovery will replay the running call.
+        WrittenValues call = UndoLog.replayableWrites(); // Null unless recovery will replay the running call.
         if (call != null && any != null && isUnsteady(any)) {
             call.metUnsteadyOrder();
         }

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.UseLog;
 import java.util.HashSet;
@@ -30,8 +30,8 @@ final class KeySetUndo extends CollectionUndo {
     static void saveEntries(
             TrackedConcurrentHashMap<?, ?> map, @Nullable Object mappedValue, Object[] entries, UndoLog log) {
         UseLog.viewRequested(log);
-        if (Births.logs(map, log)) {
-            log.begin(3, 0);
+        if (NewObjects.logs(map, log)) {
+            log.beginEntry(3, 0);
             log.put(entries);
             log.put(mappedValue);
             log.put(map);

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
@@ -93,8 +93,8 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
 
     void set(Node<E> node, E item) {
         UndoLog log = UndoLog.current(list);
-        if (log != null && Births.logs(list, log)) {
-            log.begin(3, 0); // Three references and no numbers.
+        if (log != null && NewObjects.logs(list, log)) {
+            log.beginEntry(3, 0); // Three references and no numbers.
             log.put(this);
             log.put(node);
             log.put(node.item);
@@ -146,8 +146,8 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     /** Logs the run from first to last, which are null if it is empty. Returns the log, or null outside a scope. */
     private @Nullable UndoLog saveRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
         UndoLog log = UndoLog.current(list);
-        if (log != null && Births.logs(list, log)) {
-            log.begin(5, 1); // Five references and one number.
+        if (log != null && NewObjects.logs(list, log)) {
+            log.beginEntry(5, 1); // Five references and one number.
             log.put(this);
             log.put(left);
             log.put(first);

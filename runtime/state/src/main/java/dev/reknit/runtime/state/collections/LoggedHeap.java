@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -233,13 +233,13 @@ final class LoggedHeap<E> extends SpliceSource {
 
     private void setSlot(int index, @Nullable Object element) {
         UndoLog log = UndoLog.current(collection);
-        if (log != null && Births.logs(collection, log)) {
-            log.begin(2, 2); // Two references and two numbers.
+        if (log != null && NewObjects.logs(collection, log)) {
+            log.beginEntry(2, 2); // Two references and two numbers.
             log.put(this);
             log.put(array[index]);
             log.put((long) index);
             log.put((long) size);
-            log.end(SLOT_UNDO);
+            log.endEntry(SLOT_UNDO);
         }
         array[index] = element;
         if (index < size) { // An appended slot is reported by offer.
@@ -249,18 +249,18 @@ final class LoggedHeap<E> extends SpliceSource {
 
     private void saveAll() {
         UndoLog log = UndoLog.current(collection);
-        if (log != null && size > 0 && Births.logs(collection, log)) {
-            log.begin(2, 0); // Two references and no numbers.
+        if (log != null && size > 0 && NewObjects.logs(collection, log)) {
+            log.beginEntry(2, 0); // Two references and no numbers.
             log.put(this);
             log.put(toArray());
-            log.end(ALL);
+            log.endEntry(ALL);
         }
     }
 
     /** Notifies the keeper of a completed change outside a scope. */
     private void reportWrite() {
         if (collection.reknit$mark() < 0 && UndoLog.current() == null) { // A negative mark means watched.
-            Keeper.written(collection);
+            ChangeTracker.written(collection);
         }
     }
 

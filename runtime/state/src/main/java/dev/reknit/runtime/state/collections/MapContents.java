@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.CopyRules;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * {@code log} parameter is null outside of scopes.
  *
  * <p>The <i>keeper</i> tracks the changes of the durable object that contains the map. A <i>replayable</i> call is a
- * journaled call that recovery runs again; {@link UndoLog#repeatable} returns null outside such a call.
+ * journaled call that recovery runs again; {@link UndoLog#replayableWrites} returns null outside such a call.
  */
 abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> extends WriteTurn {
 
@@ -116,7 +116,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         noteOutcome(key, log);
         noteWriter(collection(), log);
         if (log == null && collection().reknit$mark() < 0) { // A negative mark means watched.
-            Keeper.written(collection(), key);
+            ChangeTracker.written(collection(), key);
         }
     }
 
@@ -131,7 +131,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     final void reportBulkWrite(@Nullable UndoLog log) {
         noteWriter(collection(), log);
         if (log == null && collection().reknit$mark() < 0) { // A negative mark means watched.
-            Keeper.written(collection());
+            ChangeTracker.written(collection());
         }
     }
 
@@ -144,7 +144,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     final void noteKey(@Nullable Object key) {
-        UndoLog.given(collection(), key); // Recorded if recovery will replay the running call.
+        UndoLog.hashAdded(collection(), key); // Recorded if recovery will replay the running call.
         classifyKey(key);
     }
 
@@ -186,7 +186,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     final void noteValue(@Nullable Object key, @Nullable Object value) {
-        UndoLog.mapped(collection(), key, value); // Recorded if recovery will replay the running call.
+        UndoLog.hashMapped(collection(), key, value); // Recorded if recovery will replay the running call.
         classifyValue(value);
     }
 
@@ -216,7 +216,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Returns whether the running call cannot rely on the hash codes of the keys. */
     final boolean hasUnstableKeys() {
-        return (unstable && Births.logs(collection())) || (unstableIfReplayable && UndoLog.repeatable() != null);
+        return (unstable && NewObjects.logs(collection())) || (unstableIfReplayable && UndoLog.replayableWrites() != null);
     }
 
     /** Returns whether an untracked value has been inserted. */
@@ -282,7 +282,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Reports an unpredictable iteration order to a replayable call. Called before the map is iterated. */
     final void reportIfOrderUnsteady() {
-        WrittenValues call = UndoLog.repeatable(); // Null unless recovery will replay the running call.
+        WrittenValues call = UndoLog.replayableWrites(); // Null unless recovery will replay the running call.
         if (call != null && !hasSteadyOrder()) {
             call.metUnsteadyOrder();
         }
@@ -299,9 +299,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             UndoLog log = UndoLog.current();
             if (log != null) {
                 copyForRollback(object, log);
-                Keeper.reading(collection(), object); // Notifies the keeper if no open call is on its durable object.
+                ChangeTracker.reading(collection(), object); // Notifies the keeper if no open call is on its durable object.
             } else {
-                Keeper.handingOut(collection(), object); // Notifies the keeper if the object is untracked.
+                ChangeTracker.handingOut(collection(), object); // Notifies the keeper if the object is untracked.
             }
         }
         return object;
@@ -313,7 +313,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             copyWholeMap(log);
             reportRead(object, log);
         } else {
-            UndoLog.reach(collection(), object, log); // Copies it for a rollback, if it is untracked.
+            UndoLog.copyRead(collection(), object, log); // Copies it for a rollback, if it is untracked.
         }
     }
 
@@ -323,7 +323,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
      */
     final void reportRead(@Nullable Object object, UndoLog log) {
         if (object != null && log.scopes().innermost().hasCopied(object)) {
-            UndoLog.reach(collection(), object, log);
+            UndoLog.copyRead(collection(), object, log);
         }
     }
 
@@ -342,7 +342,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             if (log != null) {
                 trackKeysInScope(log);
             } else if (untrackedKeys) {
-                Keeper.met(collection()); // Notifies the keeper that any untracked object in here may now be changed.
+                ChangeTracker.met(collection()); // Notifies the keeper that any untracked object in here may now be changed.
             }
         }
     }
@@ -356,7 +356,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             if (log != null) {
                 trackValuesInScope(log);
             } else if (untrackedValues) {
-                Keeper.met(collection());
+                ChangeTracker.met(collection());
             }
         }
     }
@@ -371,7 +371,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 trackKeysInScope(log);
                 trackValuesInScope(log);
             } else {
-                Keeper.met(collection());
+                ChangeTracker.met(collection());
             }
         }
     }
@@ -384,7 +384,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             }
         } else if (untrackedKeys) {
             copyEachForRollback(keys(), log);
-            Keeper.reading(collection()); // Notifies the keeper if no open call is on its durable object.
+            ChangeTracker.reading(collection()); // Notifies the keeper if no open call is on its durable object.
         }
     }
 
@@ -396,13 +396,13 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             }
         } else if (untrackedValues) {
             copyEachForRollback(values(), log);
-            Keeper.reading(collection()); // Notifies the keeper if no open call is on its durable object.
+            ChangeTracker.reading(collection()); // Notifies the keeper if no open call is on its durable object.
         }
     }
 
     private void copyEachForRollback(@Nullable Object[] all, UndoLog log) {
         for (Object each : all) {
-            UndoLog.reach(collection(), each, log);
+            UndoLog.copyRead(collection(), each, log);
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.TransientLog;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.TableLog;
@@ -80,11 +80,11 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     /** Copies a value for a rollback, if it is untracked. */
     private void reachValue(@Nullable V value, UndoLog log) {
-        UndoLog.reach(isOfLibrary() || TransientLog.isUnsaved(collection()) ? collection() : null, value, log);
+        UndoLog.copyRead(isOfLibrary() || TransientLog.isUnsaved(collection()) ? collection() : null, value, log);
     }
 
     private void save(@Nullable Object key, boolean removes, UndoLog log) {
-        if (!Births.logs(collection(), log)) {
+        if (!NewObjects.logs(collection(), log)) {
             copyValueIfUntracked(key, log);
             return;
         }
@@ -114,7 +114,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     final void saveAll(UndoLog log) {
         if (hasUnstableKeys()) {
             copyWholeMap(log);
-        } else if (Births.logs(collection(), log)) {
+        } else if (NewObjects.logs(collection(), log)) {
             MapUndo.logAll(this, keys(), values(), log);
         }
     }

@@ -21,7 +21,7 @@ abstract class MapUndo extends CollectionUndo {
 
     /** Logs that a key is absent. */
     static void logAbsent(MapLog<?, ?> map, @Nullable Object key, UndoLog log) {
-        log.begin(2, 0);
+        log.beginEntry(2, 0);
         log.put(key);
         log.put(map);
         log.endChange(ABSENT);
@@ -30,7 +30,7 @@ abstract class MapUndo extends CollectionUndo {
     /** Logs a key's current value. */
     static void logPresent(
             MapLog<?, ?> map, @Nullable Object key, @Nullable Object value, boolean removes, UndoLog log) {
-        log.begin(3, 0);
+        log.beginEntry(3, 0);
         log.put(value);
         log.put(key);
         log.put(map);
@@ -39,7 +39,7 @@ abstract class MapUndo extends CollectionUndo {
 
     /** Logs all entries of a map. */
     static void logAll(MapLog<?, ?> map, @Nullable Object[] keys, @Nullable Object[] values, UndoLog log) {
-        log.begin(3, 0);
+        log.beginEntry(3, 0);
         log.put(values);
         log.put(keys);
         log.put(map);
@@ -48,10 +48,10 @@ abstract class MapUndo extends CollectionUndo {
 
     /** Logs the value of an entry that was removed from its map. */
     static void logDetached(Map.Entry<?, ?> entry, @Nullable Object value, UndoLog log) {
-        log.begin(2, 0);
+        log.beginEntry(2, 0);
         log.put(value);
         log.put(entry);
-        log.end(DETACHED);
+        log.endEntry(DETACHED);
     }
 
     abstract <K, V> void undo(MapLog<K, V> map, UndoLog log);

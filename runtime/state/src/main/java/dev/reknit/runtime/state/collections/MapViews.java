@@ -60,7 +60,7 @@ final class MapViews {
         @Override
         public Spliterator<K> spliterator() {
             map.trackReturnedKeys();
-            return new ShownSpliterator<>(map.collection(), keys.spliterator(), map::trackReturned);
+            return new CopyingSpliterator<>(map.collection(), keys.spliterator(), map::trackReturned);
         }
 
         @Override
@@ -120,7 +120,7 @@ final class MapViews {
         @Override
         public Spliterator<V> spliterator() {
             map.trackReturnedValues();
-            return new ShownSpliterator<>(map.collection(), values.spliterator(), map::trackReturned);
+            return new CopyingSpliterator<>(map.collection(), values.spliterator(), map::trackReturned);
         }
 
         @Override
@@ -183,7 +183,7 @@ final class MapViews {
         @Override
         public Spliterator<Map.Entry<K, V>> spliterator() {
             map.trackReturnedEntries();
-            return new ShownSpliterator<>(map.collection(), entries.spliterator(), this::wrap);
+            return new CopyingSpliterator<>(map.collection(), entries.spliterator(), this::wrap);
         }
 
         @Override

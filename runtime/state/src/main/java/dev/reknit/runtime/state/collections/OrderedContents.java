@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.CopyRules;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
@@ -38,7 +38,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /**
      * Whether a key has been inserted that counts as unstable only in a call that recovery replays, where
-     * {@link UndoLog#repeatable} is not null. Such a key {@link #keepsItsPlace}, but earlier releases copied the whole
+     * {@link UndoLog#replayableWrites} is not null. Such a key {@link #keepsItsPlace}, but earlier releases copied the whole
      * collection for it, and a replay must produce the undo entries whose hash they stored.
      */
     private boolean unstableIfReplayable;
@@ -107,12 +107,12 @@ abstract class OrderedContents<K> extends SpliceSource {
     }
 
     final boolean hasUnstableKeys() {
-        return unstable || (unstableIfReplayable && UndoLog.repeatable() != null);
+        return unstable || (unstableIfReplayable && UndoLog.replayableWrites() != null);
     }
 
     /** Classifies a key before it is inserted. An unstable key after others makes an open scope copy the collection. */
     final void noteKey(K key, @Nullable UndoLog log) {
-        UndoLog.given(collection, key); // Recorded if recovery will replay the running call.
+        UndoLog.hashAdded(collection, key); // Recorded if recovery will replay the running call.
         if (!hasHadContents) {
             hasHadContents = true;
             chooseByFirstKey(key);
@@ -130,13 +130,13 @@ abstract class OrderedContents<K> extends SpliceSource {
             tracksReturned |= CopyRules.needsCopy(key);
         } else if (keepsItsPlace(key)) {
             // For a replayable call, this is the first unstable key.
-            if (!unstableIfReplayable && log != null && UndoLog.repeatable() != null) {
+            if (!unstableIfReplayable && log != null && UndoLog.replayableWrites() != null) {
                 log.copy(collection);
             }
             unstableIfReplayable = true;
             tracksReturned = true;
         } else {
-            if (log != null && mutableKeys == null && Births.logs(collection, log)) {
+            if (log != null && mutableKeys == null && NewObjects.logs(collection, log)) {
                 log.copy(collection);
             }
             noteUnstableOrder();
@@ -169,7 +169,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     private void announceWrite(@Nullable Object key, @Nullable UndoLog log) {
         noteWriter(collection, log);
         if (log == null && collection.reknit$mark() < 0) { // A negative mark means watched.
-            Keeper.written(collection, key);
+            ChangeTracker.written(collection, key);
         }
     }
 
@@ -184,7 +184,7 @@ abstract class OrderedContents<K> extends SpliceSource {
     final void reportBulkWrite(@Nullable UndoLog log) {
         noteWriter(collection, log);
         if (log == null && collection.reknit$mark() < 0) { // A negative mark means watched.
-            Keeper.written(collection);
+            ChangeTracker.written(collection);
         }
     }
 
@@ -196,7 +196,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Classifies an inserted value. Must be called before the value is returned to anyone. */
     final void noteValue(@Nullable Object key, @Nullable Object value) {
-        UndoLog.mapped(collection, key, value); // Recorded if recovery will replay the running call.
+        UndoLog.hashMapped(collection, key, value); // Recorded if recovery will replay the running call.
         boolean isCopiedOnRead = CopyRules.isOfWovenLibrary(collection); // A library's table is not copied for a value.
         if (mutableKeys != null && !isCopiedOnRead) {
             TableLog.note(mutableKeys, value);
@@ -232,7 +232,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Logs an entry that is changed or removed without a lookup. An unknown value is {@link KeyPlace#NONE}. */
     final void saveBeforeChangeOfStored(K key, @Nullable Object value, @Nullable UndoLog log) {
-        if (log != null && mutableKeys != null && Births.logs(collection, log)) {
+        if (log != null && mutableKeys != null && NewObjects.logs(collection, log)) {
             TableLog.saveStored(mutableKeys, key, value, log);
         } else {
             saveBeforeChange(key, log);
@@ -245,7 +245,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Like {@link #logsByKeyElseCopy}, for a change of the entry that the lookup of a key finds. */
     final boolean logsByKeyElseSave(K key, UndoLog log) {
-        if (mutableKeys != null && Births.logs(collection, log)) {
+        if (mutableKeys != null && NewObjects.logs(collection, log)) {
             TableLog.save(mutableKeys, key, log);
             return false;
         }
@@ -262,7 +262,7 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Returns true if the caller must log its change. Otherwise this method has copied the whole collection, unless that is new. */
     final boolean logsByKeyElseCopy(UndoLog log) {
-        if (!Births.logs(collection, log)) {
+        if (!NewObjects.logs(collection, log)) {
             return false;
         }
         boolean copies = hasUnstableKeys();
@@ -307,13 +307,13 @@ abstract class OrderedContents<K> extends SpliceSource {
         if (log != null) {
             if (hasUnstableKeys()
                     && (mutableKeys == null || !TableLog.logsKeys(mutableKeys, log))
-                    && Births.logs(collection, log)) {
+                    && NewObjects.logs(collection, log)) {
                 copy(log);
             }
-            UndoLog.reach(collection, object, log); // Copies it for a rollback, if it is untracked.
-            Keeper.reading(collection, object); // Notifies the keeper if no open call is on its durable object.
+            UndoLog.copyRead(collection, object, log); // Copies it for a rollback, if it is untracked.
+            ChangeTracker.reading(collection, object); // Notifies the keeper if no open call is on its durable object.
         } else {
-            Keeper.handingOut(collection, object); // Notifies the keeper if the object is untracked.
+            ChangeTracker.handingOut(collection, object); // Notifies the keeper if the object is untracked.
         }
     }
 

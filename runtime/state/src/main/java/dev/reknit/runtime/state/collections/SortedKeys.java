@@ -155,7 +155,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     public Spliterator<E> spliterator() {
         contents.beforeRead();
         contents.trackAllReturned(view);
-        return new ShownSpliterator<>(contents.collection(), view.spliterator(), each -> each);
+        return new CopyingSpliterator<>(contents.collection(), view.spliterator(), each -> each);
     }
 
     @Override

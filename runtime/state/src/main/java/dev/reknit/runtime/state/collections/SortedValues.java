@@ -62,6 +62,6 @@ final class SortedValues<K, V> extends AbstractCollection<V> implements TrackedC
     public Spliterator<V> spliterator() {
         contents.beforeRead();
         contents.trackAllReturned(view); // Copies untracked values for a rollback now, as the JDK's spliterator cannot.
-        return new ShownSpliterator<>(contents.collection(), view.spliterator(), each -> each);
+        return new CopyingSpliterator<>(contents.collection(), view.spliterator(), each -> each);
     }
 }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -26,7 +26,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private transient long birth = Births.now();
+    private transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
@@ -168,12 +168,12 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private @Nullable UndoLog saveAddition(boolean first) {
         changes++;
         UndoLog log = UndoLog.current(this);
-        if (log != null && Births.logs(this, log)) {
-            log.begin(1, 2);
+        if (log != null && NewObjects.logs(this, log)) {
+            log.beginEntry(1, 2);
             log.put(this);
             log.put((long) super.size());
             log.put(first ? 1L : 0L);
-            log.end(ArrayDequeUndo.ADDED);
+            log.endEntry(ArrayDequeUndo.ADDED);
         }
         return log;
     }
@@ -207,13 +207,13 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private @Nullable UndoLog saveRemoval(int index, E element) {
         changes++;
         UndoLog log = UndoLog.current(this);
-        if (log != null && Births.logs(this, log)) {
-            log.begin(2, 2);
+        if (log != null && NewObjects.logs(this, log)) {
+            log.beginEntry(2, 2);
             log.put(this);
             log.put(element);
             log.put((long) super.size());
             log.put((long) index);
-            log.end(ArrayDequeUndo.REMOVED);
+            log.endEntry(ArrayDequeUndo.REMOVED);
         }
         return log;
     }
@@ -289,11 +289,11 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         changes++;
         trackAllElements();
         UndoLog log = UndoLog.current(this);
-        if (log != null && !super.isEmpty() && Births.logs(this, log)) {
-            log.begin(2, 0);
+        if (log != null && !super.isEmpty() && NewObjects.logs(this, log)) {
+            log.beginEntry(2, 0);
             log.put(this);
             log.put(super.toArray());
-            log.end(ArrayDequeUndo.ALL);
+            log.endEntry(ArrayDequeUndo.ALL);
         }
         return log;
     }
@@ -312,7 +312,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     private void notifyKeeper(@Nullable UndoLog log) {
         if (log == null && mark < 0) { // A negative mark means watched.
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
     }
 
@@ -341,7 +341,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         TrackedArrayDeque<E> copy = (TrackedArrayDeque<E>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();
-        copy.birth = Births.now();
+        copy.birth = NewObjects.now();
         return copy;
     }
 

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -38,7 +38,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private transient long birth = Births.now();
+    private transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
@@ -227,8 +227,8 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Nullable
     UndoLog saveElement(int index) {
         UndoLog log = UndoLog.current(this);
-        if (log != null && index < super.size() && Births.logs(this, log)) {
-            log.begin(2, 1);
+        if (log != null && index < super.size() && NewObjects.logs(this, log)) {
+            log.beginEntry(2, 1);
             log.put(this);
             log.put(super.get(index));
             log.put((long) index);
@@ -269,8 +269,8 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         ScopeSlot.beforeRead(this);
         E old = elements.trackReturned(super.get(index));
         UndoLog log = UndoLog.current(this);
-        if (log != null && Births.logs(this, log)) {
-            log.begin(2, 2);
+        if (log != null && NewObjects.logs(this, log)) {
+            log.beginEntry(2, 2);
             log.put(this);
             log.put(old);
             log.put((long) index);
@@ -308,7 +308,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         @Nullable Object[] added = c.toArray();
         UndoLog log = saveAppend(ArrayListUndo.SPLICED);
         elements.noteAdded(added);
-        super.addAll(new HandedArray<E>(added));
+        super.addAll(new ArrayArgument<E>(added));
         reportWrite(log, super.size() - added.length, /* removed= */ 0, /* added= */ added.length);
         return added.length > 0;
     }
@@ -321,7 +321,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         @Nullable Object[] added = c.toArray();
         UndoLog log = saveInsertion(index, ArrayListUndo.SPLICED);
         elements.noteAdded(added);
-        super.addAll(index, new HandedArray<E>(added));
+        super.addAll(index, new ArrayArgument<E>(added));
         reportWrite(log, index, /* removed= */ 0, /* added= */ added.length);
         return added.length > 0;
     }
@@ -438,8 +438,8 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     /** Logs the old elements of a range that is about to be replaced; there are none for an insertion. */
     private void logSplice(int from, @Nullable Object[] before, Undo kind, UndoLog log) {
-        if (Births.logs(this, log)) {
-            log.begin(2, 2);
+        if (NewObjects.logs(this, log)) {
+            log.beginEntry(2, 2);
             log.put(this);
             log.put(before);
             log.put((long) from);
@@ -463,7 +463,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     private void notifyKeeper(@Nullable UndoLog log) {
         elements.noteWriter(this, log);
         if (log == null && mark < 0) { // A negative mark means watched.
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
     }
 
@@ -492,7 +492,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         TrackedArrayList<?> copy = (TrackedArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();
-        copy.birth = Births.now();
+        copy.birth = NewObjects.now();
         return copy;
     }
 
@@ -511,7 +511,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         int rangeLength = before.length + super.size() - oldSize;
         if (rangeLength != before.length) {
             super.removeRange(from, from + rangeLength);
-            super.addAll(from, new HandedArray<E>(before));
+            super.addAll(from, new ArrayArgument<E>(before));
         } else {
             for (int i = 0; i < rangeLength; i++) {
                 @SuppressWarnings("unchecked")

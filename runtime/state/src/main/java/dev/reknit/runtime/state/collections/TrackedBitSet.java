@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -23,7 +23,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private transient long birth = Births.now();
+    private transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
@@ -165,8 +165,8 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     private @Nullable UndoLog save(int bitIndex) {
         UndoLog log = UndoLog.current(this);
-        if (log != null && bitIndex >= 0 && Births.logs(this, log)) {
-            log.begin(1, 2);
+        if (log != null && bitIndex >= 0 && NewObjects.logs(this, log)) {
+            log.beginEntry(1, 2);
             log.put(this);
             log.put((long) bitIndex);
             log.put(super.get(bitIndex) ? 1L : 0L);
@@ -204,8 +204,8 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         if (toIndex - fromIndex >= super.length() >> 5) { // At least 1/32 of the set.
             return saveAll(log);
         }
-        if (Births.logs(this, log)) {
-            log.begin(2, 2);
+        if (NewObjects.logs(this, log)) {
+            log.beginEntry(2, 2);
             log.put(this);
             log.put(super.get(fromIndex, toIndex));
             log.put((long) fromIndex);
@@ -251,8 +251,8 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     }
 
     private @Nullable UndoLog saveAll(@Nullable UndoLog log) {
-        if (log != null && Births.logs(this, log)) {
-            log.begin(2, 0);
+        if (log != null && NewObjects.logs(this, log)) {
+            log.beginEntry(2, 0);
             log.put(this);
             log.put(toLongArray());
             log.endChange(ALL);
@@ -303,7 +303,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     private void notifyKeeper(@Nullable UndoLog log) {
         if (log == null && mark < 0) { // A negative mark means watched.
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
     }
 
@@ -330,7 +330,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         TrackedBitSet copy = (TrackedBitSet) super.clone();
         copy.splices = new SpliceSource();
         copy.mark = UndoLog.initialMark();
-        copy.birth = Births.now();
+        copy.birth = NewObjects.now();
         return copy;
     }
 

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -354,7 +354,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             entries.trackReturnedKeys();
             if (keysAsked != log.epoch()) {
                 KeySetUndo.saveEntries(this, null, super.entrySet().toArray(), log);
-                keysAsked = Births.logs(this, log) ? log.epoch() : 0;
+                keysAsked = NewObjects.logs(this, log) ? log.epoch() : 0;
             }
         } else {
             handingOutKeys();
@@ -387,7 +387,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
                 }
             }
         }
-        Keeper.met(this); // Notifies the keeper that any untracked object in here may now be changed.
+        ChangeTracker.met(this); // Notifies the keeper that any untracked object in here may now be changed.
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A rollback undoes only this thread's changes: an offered element is removed, unless another thread has polled it;
  * a polled element returns to the front; an element that was removed from the middle returns to the same index.
  *
- * <p>Within a scope, a mutator first logs an {@link Offered} or {@link Taken} entry, which {@code nodes} marks as done
+ * <p>Within a scope, a mutator first logs an {@link QueueAppendUndo} or {@link QueueRemovalUndo} entry, which {@code nodes} marks as done
  * once the change has succeeded. Bulk removals then go element by element, so that each has its index. Outside of
  * scopes, nothing is logged, and the keeper is notified after the change.
  *
@@ -36,7 +36,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private final transient long birth = Births.now();
+    private final transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
@@ -163,7 +163,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                     });
                     reportWrite();
                 } else {
-                    Change.logged(TrackedConcurrentLinkedQueue.this, new Taken(nodes), log)
+                    Change.logged(TrackedConcurrentLinkedQueue.this, new QueueRemovalUndo(nodes), log)
                             .take(removed, index);
                 }
                 index--;
@@ -188,7 +188,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             reportWrite();
             return true;
         }
-        Offered change = Change.logged(this, new Offered(nodes, new Object[] {e}), log);
+        QueueAppendUndo change = Change.logged(this, new QueueAppendUndo(nodes, new Object[] {e}), log);
         nodes.add(e, /* first= */ false, change);
         return true;
     }
@@ -209,7 +209,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             reportWrite();
             return any;
         }
-        Offered change = Change.logged(this, new Offered(nodes, added), log);
+        QueueAppendUndo change = Change.logged(this, new QueueAppendUndo(nodes, added), log);
         return nodes.addAll(added, change);
     }
 
@@ -235,7 +235,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             }
             return polled;
         }
-        Taken change = Change.logged(this, new Taken(nodes), log);
+        QueueRemovalUndo change = Change.logged(this, new QueueRemovalUndo(nodes), log);
         return nodes.poll(change);
     }
 
@@ -258,7 +258,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             if (!o.equals(each)) {
                 index++;
             } else {
-                Taken change = Change.logged(this, new Taken(nodes), log);
+                QueueRemovalUndo change = Change.logged(this, new QueueRemovalUndo(nodes), log);
                 boolean isTaken = change.take(each, index);
                 if (isTaken) {
                     return true;
@@ -308,7 +308,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     /** Notifies the keeper after a change outside a scope. */
     private void reportWrite() {
         if (mark < 0) { // A negative mark means watched.
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
     }
 

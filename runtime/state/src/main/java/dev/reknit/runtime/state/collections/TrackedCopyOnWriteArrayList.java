@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -47,7 +47,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private transient long birth = Births.now();
+    private transient long birth = NewObjects.now();
 
     /** The set that stores its elements in this list; null if the list is used on its own. */
     transient @Nullable TrackedCopyOnWriteArraySet<E> enclosingSet;
@@ -334,7 +334,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         elements.noteAdded(added);
         Splice change = logInsertion(size(), added);
         // The superclass must add exactly the logged elements, so it gets their array, and not the collection.
-        boolean isAdded = super.addAll(new HandedArray<E>(added));
+        boolean isAdded = super.addAll(new ArrayArgument<E>(added));
         if (isAdded) {
             complete(change);
         }
@@ -346,7 +346,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         @Nullable Object[] added = c.toArray();
         elements.noteAdded(added);
         Splice change = logInsertion(index, added);
-        boolean isAdded = super.addAll(index, new HandedArray<E>(added));
+        boolean isAdded = super.addAll(index, new ArrayArgument<E>(added));
         if (isAdded) {
             complete(change);
         }
@@ -358,7 +358,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         @Nullable Object[] offered = c.toArray();
         elements.noteAdded(offered);
         if (UndoLog.current(owner()) == null) {
-            int added = super.addAllAbsent(new HandedArray<E>(offered));
+            int added = super.addAllAbsent(new ArrayArgument<E>(offered));
             if (added > 0) {
                 reportWrite();
             }
@@ -471,7 +471,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     /** Notifies the keeper after a change outside a scope. */
     void reportWrite() {
         if (mark < 0) { // A negative mark means watched.
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
     }
 
@@ -505,7 +505,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         TrackedCopyOnWriteArrayList<?> copy = (TrackedCopyOnWriteArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();
-        copy.birth = Births.now();
+        copy.birth = NewObjects.now();
         return copy;
     }
 

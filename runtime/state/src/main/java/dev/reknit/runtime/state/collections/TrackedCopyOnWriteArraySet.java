@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -28,7 +28,7 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private final transient long birth = Births.now();
+    private final transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
@@ -171,7 +171,7 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
 
     private boolean reportWrite(boolean changed) {
         if (changed && mark < 0 && UndoLog.current() == null) { // A negative mark means watched.
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
         return changed;
     }

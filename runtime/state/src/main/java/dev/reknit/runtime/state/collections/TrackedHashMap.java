@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -50,7 +50,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private transient long birth = Births.now();
+    private transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
@@ -383,7 +383,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         TrackedHashMap<K, V> copy = (TrackedHashMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.initialMark();
-        copy.birth = Births.now();
+        copy.birth = NewObjects.now();
         return copy;
     }
 

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -24,7 +24,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private transient long birth = Births.now();
+    private transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
@@ -127,7 +127,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     @Override
     public Spliterator<E> spliterator() {
         entries.trackReturnedKeys();
-        return new ShownSpliterator<>(this, super.spliterator(), entries::trackReturned);
+        return new CopyingSpliterator<>(this, super.spliterator(), entries::trackReturned);
     }
 
     @Override
@@ -149,7 +149,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         TrackedHashSet<E> copy = (TrackedHashSet<E>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.initialMark();
-        copy.birth = Births.now();
+        copy.birth = NewObjects.now();
         return copy;
     }
 

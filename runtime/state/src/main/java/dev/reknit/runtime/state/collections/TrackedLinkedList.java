@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -30,7 +30,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private final transient long birth = Births.now();
+    private final transient long birth = NewObjects.now();
 
     {
         long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
@@ -373,7 +373,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     /** Notifies the keeper of a change outside a scope. */
     void reportWrite(@Nullable UndoLog log) {
         if (log == null && mark < 0) { // A negative mark means watched.
-            Keeper.written(this);
+            ChangeTracker.written(this);
         }
     }
 

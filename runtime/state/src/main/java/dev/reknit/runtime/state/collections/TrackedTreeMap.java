@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
@@ -38,9 +38,9 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private final transient long birth = Births.now();
+    private final transient long birth = NewObjects.now();
 
-    /** See {@link Shown#setLabel}. */
+    /** See {@link ViewAccess#setLabel}. */
     transient @Nullable Object label;
 
     {

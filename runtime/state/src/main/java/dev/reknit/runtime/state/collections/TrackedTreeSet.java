@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
@@ -31,9 +31,9 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private final transient long birth = Births.now();
+    private final transient long birth = NewObjects.now();
 
-    /** See {@link Shown#setLabel}. */
+    /** See {@link ViewAccess#setLabel}. */
     transient @Nullable Object label;
 
     {
@@ -109,7 +109,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     }
 
     private void log(@Nullable E element, Undo how, UndoLog log) {
-        log.begin(2, 1);
+        log.beginEntry(2, 1);
         log.put(this);
         log.put(element);
         log.put((long) size());
@@ -147,7 +147,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         UndoLog log = UndoLog.current(this);
         if (log != null && !isEmpty() && contents.logsByKeyElseCopy(log)) {
             TreeSet<E> copy = new TreeSet<>((SortedSet<E>) raw());
-            log.begin(2, 0);
+            log.beginEntry(2, 0);
             log.put(this);
             log.put(copy);
             log.endChange(CLEARED);
@@ -222,7 +222,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     public Spliterator<E> spliterator() {
         ScopeSlot.beforeRead(this);
         contents.trackAllReturned(raw());
-        return new ShownSpliterator<>(this, super.spliterator(), each -> each);
+        return new CopyingSpliterator<>(this, super.spliterator(), each -> each);
     }
 
     @Override

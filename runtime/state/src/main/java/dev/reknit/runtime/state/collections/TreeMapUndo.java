@@ -48,13 +48,13 @@ abstract class TreeMapUndo extends CollectionUndo {
     private static <K> void save(
             TrackedTreeMap<K, ?> map, K key, Map.@Nullable Entry<K, ?> stored, Undo ifAbsent, UndoLog log) {
         if (stored == null) {
-            log.begin(2, 1);
+            log.beginEntry(2, 1);
             log.put(map);
             log.put(key);
             log.put((long) map.size());
             log.endChange(ifAbsent);
         } else {
-            log.begin(3, 0);
+            log.beginEntry(3, 0);
             log.put(map);
             log.put(stored.getKey());
             log.put(stored.getValue());
@@ -64,7 +64,7 @@ abstract class TreeMapUndo extends CollectionUndo {
 
     /** Logs all entries, before the map is emptied. */
     static <K, V> void saveAll(TrackedTreeMap<K, V> map, TreeMap<K, V> copy, UndoLog log) {
-        log.begin(2, 0);
+        log.beginEntry(2, 0);
         log.put(map);
         log.put(copy);
         log.endChange(CLEARED);

@@ -14,7 +14,7 @@ import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.copy.CaptureLayouts.Origin;
@@ -46,7 +46,7 @@ public final class Capture implements Codec.References {
     /** The objects that are queued to be saved. */
     private final Deque<Found> pending = new ArrayDeque<>(4);
 
-    private final List<Saved<?, ?>> saved = new ArrayList<>(2);
+    private final List<SavedContents<?, ?>> saved = new ArrayList<>(2);
     private List<Unsaved> unsaved = List.of();
     private final boolean failsIfUncapturable;
     /** The receiver given to {@link #reached}, from which an error message searches the path; or null. */
@@ -209,8 +209,8 @@ public final class Capture implements Codec.References {
     }
 
     private String remedy() {
-        Saved<?, ?> large = saved.get(saved.size() / 2);
-        for (Saved<?, ?> each : saved) {
+        SavedContents<?, ?> large = saved.get(saved.size() / 2);
+        for (SavedContents<?, ?> each : saved) {
             large = largest != null && each.object() == largest.object() ? each : large;
         }
         return CopyCause.remedy(saved, large, layouts);
@@ -239,7 +239,7 @@ public final class Capture implements Codec.References {
         } catch (Throwable impossible) {
             throw new IllegalStateException(impossible);
         }
-        saved.add(new Saved<>(codec, object, contents, found.place()));
+        saved.add(new SavedContents<>(codec, object, contents, found.place()));
 
         int size = LargeCopies.size(object);
         // Other collections keep their elements in further objects.

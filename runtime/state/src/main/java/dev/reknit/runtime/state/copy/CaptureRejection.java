@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.copy;
 
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.state.codecs.ObjectPath;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import java.lang.reflect.Field;
@@ -20,9 +20,9 @@ final class CaptureRejection {
     private final Map<ObjectPath, Object> objects = new IdentityHashMap<>();
     private final CaptureLayouts layouts;
 
-    CaptureRejection(List<Saved<?, ?>> saved, CaptureLayouts layouts) {
+    CaptureRejection(List<SavedContents<?, ?>> saved, CaptureLayouts layouts) {
         this.layouts = layouts;
-        for (Saved<?, ?> each : saved) {
+        for (SavedContents<?, ?> each : saved) {
             objects.put(each.place(), each.object());
         }
     }

@@ -3,7 +3,7 @@ package dev.reknit.runtime.state.copy;
 import dev.reknit.runtime.internal.CopyRemedies;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ObjectPath;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
@@ -48,12 +48,12 @@ final class CopyCause {
      *
      * @param large one of the {@code saved} objects, which stands for the bulk of them
      */
-    static String remedy(List<Saved<?, ?>> saved, Saved<?, ?> large, CaptureLayouts layouts) {
+    static String remedy(List<SavedContents<?, ?>> saved, SavedContents<?, ?> large, CaptureLayouts layouts) {
         Set<ObjectPath> path = Collections.newSetFromMap(new IdentityHashMap<>());
         for (ObjectPath each = large.place(); each != null; each = each.owner()) {
             path.add(each);
         }
-        for (Saved<?, ?> each : saved) {
+        for (SavedContents<?, ?> each : saved) {
             Class<?> type = each.object().getClass();
             String remedy = path.contains(each.place()) && !layouts.isOfApplication(type) ? ofLibrary(type) : null;
             if (remedy != null) {

@@ -6,7 +6,7 @@ import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.Host;
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LogScope;
@@ -134,7 +134,7 @@ public final class Declarations {
         Origin origin = scope.layouts().originOf(object.getClass());
         if (origin == Origin.METER && around != Verdict.DURABLE) {
             return Verdict.SERVICE;
-        } else if (origin == Origin.METER && !scope.log.births.mayBeReplayed()) { // A logged command must not fail.
+        } else if (origin == Origin.METER && !scope.log.newObjects.mayBeReplayed()) { // A logged command must not fail.
             if (rootHolder instanceof Marked && within(rootHolder) != Verdict.DURABLE) {
                 return Verdict.SERVICE; // A durable call has read it from an object that is not saved.
             }
@@ -152,7 +152,7 @@ public final class Declarations {
     }
 
     private static Verdict ofCall(LogScope scope) {
-        return scope.log.births.mayBeReplayed() ? Verdict.DURABLE : within(scope.actsFor());
+        return scope.log.newObjects.mayBeReplayed() ? Verdict.DURABLE : within(scope.actsFor());
     }
 
     /** Returns the verdict that an object passes on to its contents. A marked object is saved, or a library's. */
@@ -200,7 +200,7 @@ public final class Declarations {
         }
         // No receiver leads to the participants of an atomic call, or to an argument from an enclosing call.
         boolean isInReceiver = path.size() > known || path.get(known - 1) == scope.actsFor();
-        if (!isInReceiver && (scope.log.unit() != null || scope.isCopiedByAnyEnclosing(object))) {
+        if (!isInReceiver && (scope.log.transaction() != null || scope.isCopiedByAnyEnclosing(object))) {
             return Verdict.INTERNAL;
         } else if (nearest != null || scope.restoresArguments()) {
             throw question(object, nearest);
@@ -260,7 +260,7 @@ public final class Declarations {
         boolean isSought = last != scope.actsFor()
                 && !(last instanceof TrackedCollection
                         && last instanceof Marked marked
-                        && Births.isTemporary(marked, scope.log));
+                        && NewObjects.isTemporary(marked, scope.log));
         for (int depth = scope.depth; isSought && depth >= 0; depth--) {
             Object receiver = scope.log.scope(depth).actsFor();
             Field direct = receiver == null ? null : find(HOLDERS.get(receiver.getClass()).fields, receiver, last);

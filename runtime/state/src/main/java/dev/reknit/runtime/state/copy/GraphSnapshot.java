@@ -2,12 +2,12 @@ package dev.reknit.runtime.state.copy;
 
 import dev.reknit.runtime.state.Additions;
 import dev.reknit.runtime.state.Rollback;
-import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -63,23 +63,23 @@ import org.jspecify.annotations.Nullable;
  *   <li>The iteration order of a hash table that had to grow, which is unspecified anyway.
  * </ul>
  */
-public final class GraphSnapshot extends Several {
+public final class GraphSnapshot extends UndoGroup {
     /**
      * Limits the number of restore passes, in case a key returns a different hash code each time. No known case needs
      * more than four passes.
      */
     private static final int MAX_PASSES = 100;
 
-    private final List<Saved<?, ?>> independent;
+    private final List<SavedContents<?, ?>> independent;
 
     /** The tables, at first in reverse order of discovery. {@link #restore} reverses the list between its passes. */
-    private final List<Saved<?, ?>> dependent;
+    private final List<SavedContents<?, ?>> dependent;
 
     private final List<Unsaved> unsaved;
     private final int objects;
 
     /** All contents, with those of one object next to each other. */
-    private final List<Saved<?, ?>> all;
+    private final List<SavedContents<?, ?>> all;
 
     /** The time at which {@code CallUses} began to watch the objects; 0 if it does not. */
     public long watchedAt;
@@ -87,7 +87,7 @@ public final class GraphSnapshot extends Several {
     /** Contains those of the objects that a field declares as its holder's data; null if there are none. */
     public @Nullable Set<Object> owned;
 
-    public GraphSnapshot(List<Saved<?, ?>> inOrderOfDiscovery, List<Unsaved> unsaved, int objects) {
+    public GraphSnapshot(List<SavedContents<?, ?>> inOrderOfDiscovery, List<Unsaved> unsaved, int objects) {
         this.unsaved = unsaved;
         this.objects = objects;
         this.all = inOrderOfDiscovery;
@@ -115,12 +115,12 @@ public final class GraphSnapshot extends Several {
     }
 
     /** Returns all contents, in order of discovery. */
-    public List<Saved<?, ?>> contents() {
+    public List<SavedContents<?, ?>> contents() {
         return all;
     }
 
     /** Enumerates the contents of each object. */
-    public void forEachCopy(Consumer<List<Saved<?, ?>>> to) {
+    public void forEachCopy(Consumer<List<SavedContents<?, ?>>> to) {
         int from = 0;
         for (int i = 1; i <= all.size(); i++) {
             if (i == all.size() || all.get(i).object() != all.get(from).object()) {
@@ -136,7 +136,7 @@ public final class GraphSnapshot extends Several {
     }
 
     /** Returns the contents of a root that has only one codec, as a tracked collection does. */
-    public Saved<?, ?> rootContents() {
+    public SavedContents<?, ?> rootContents() {
         return all.get(0);
     }
 
@@ -172,14 +172,14 @@ public final class GraphSnapshot extends Several {
      * replay. Runs no application code.
      */
     public void reportChanged(WrittenValues to) {
-        for (Saved<?, ?> each : independent) {
+        for (SavedContents<?, ?> each : independent) {
             if (to.followsCopied(each.object()) && !each.isUnchanged()) {
                 to.changed(each.object());
             }
             each.reportReplaced(to);
             Additions.report(each, to);
         }
-        for (Saved<?, ?> each : dependent) {
+        for (SavedContents<?, ?> each : dependent) {
             Additions.report(each, to);
         }
     }
@@ -205,7 +205,7 @@ public final class GraphSnapshot extends Several {
      * copies are out of date: the collections are left out, and the others are copied again.
      */
     public GraphSnapshot withoutLogged() {
-        List<Saved<?, ?>> contents = new ArrayList<>(all);
+        List<SavedContents<?, ?>> contents = new ArrayList<>(all);
         boolean differs = contents.removeIf(each -> each.object() instanceof TrackedCollection) || contents.isEmpty();
         for (int i = 0; i < contents.size(); i++) {
             Object object = contents.get(i).object();
@@ -226,8 +226,8 @@ public final class GraphSnapshot extends Several {
                 && unsaved.stream().allMatch(each -> objects.contains(each.object()));
     }
 
-    private static boolean isWithin(Set<Object> objects, List<Saved<?, ?>> all) {
-        for (Saved<?, ?> each : all) {
+    private static boolean isWithin(Set<Object> objects, List<SavedContents<?, ?>> all) {
+        for (SavedContents<?, ?> each : all) {
             if (!objects.contains(each.object())) {
                 return false;
             }
@@ -237,9 +237,9 @@ public final class GraphSnapshot extends Several {
 
     /** Restores all objects, and returns the failures. */
     public List<RestoreFailure> restore() {
-        Set<Saved<?, ?>> writtenInLastPass = Set.of();
+        Set<SavedContents<?, ?>> writtenInLastPass = Set.of();
         for (int pass = 0; pass < MAX_PASSES; pass++) {
-            Set<Saved<?, ?>> written = new HashSet<>();
+            Set<SavedContents<?, ?>> written = new HashSet<>();
             restoreChanged(independent, written);
             restoreChanged(dependent, written);
             if (written.isEmpty()) {
@@ -260,7 +260,7 @@ public final class GraphSnapshot extends Several {
     /** Rehashes the tables whose keys another snapshot restored later. Returns whether any table needed that. */
     public boolean rehashIfNeeded() {
         boolean any = false;
-        for (Saved<?, ?> each : dependent) {
+        for (SavedContents<?, ?> each : dependent) {
             any |= each.rehashIfNeeded();
         }
         return any;
@@ -286,8 +286,8 @@ public final class GraphSnapshot extends Several {
 
     private List<RestoreFailure> failures() {
         List<RestoreFailure> failures = new ArrayList<>();
-        for (List<Saved<?, ?>> each : List.of(independent, dependent)) {
-            for (Saved<?, ?> saved : each) {
+        for (List<SavedContents<?, ?>> each : List.of(independent, dependent)) {
+            for (SavedContents<?, ?> saved : each) {
                 if (!saved.isUnchanged()) {
                     failures.add(RestoreFailure.of(saved.place(), saved.failure()));
                 }
@@ -296,8 +296,8 @@ public final class GraphSnapshot extends Several {
         return failures;
     }
 
-    private static void restoreChanged(List<Saved<?, ?>> all, Set<Saved<?, ?>> written) {
-        for (Saved<?, ?> each : all) {
+    private static void restoreChanged(List<SavedContents<?, ?>> all, Set<SavedContents<?, ?>> written) {
+        for (SavedContents<?, ?> each : all) {
             if (!each.isUnchanged()) {
                 each.write();
                 written.add(each);

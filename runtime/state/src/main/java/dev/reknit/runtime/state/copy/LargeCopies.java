@@ -5,7 +5,7 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.CopyRemedies;
 import dev.reknit.runtime.state.codecs.ObjectPath;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.wrappers.TrackedDelegate;
 import java.util.Collection;
 import java.util.List;
@@ -48,8 +48,8 @@ final class LargeCopies {
     }
 
     /** Describes a whole copy by its root. If that is the receiver, the field that leads to the median object stands for it. */
-    static Copy of(List<Saved<?, ?>> saved, @Nullable Object receiver, int size) {
-        Saved<?, ?> named = saved.get(0);
+    static Copy of(List<SavedContents<?, ?>> saved, @Nullable Object receiver, int size) {
+        SavedContents<?, ?> named = saved.get(0);
         if (named.object() == receiver) {
             ObjectPath field = saved.get(saved.size() / 2).place();
             while (field.owner() != null && field.owner().owner() != null) {

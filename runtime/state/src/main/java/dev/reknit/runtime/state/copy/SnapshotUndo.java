@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.copy;
 
-import dev.reknit.runtime.state.Digested;
+import dev.reknit.runtime.state.DigestSelection;
 import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
@@ -33,7 +33,7 @@ public final class SnapshotUndo extends Undo {
 
     /** Snapshots are in neither of the hashes that compare a replayed call with the original. */
     @Override
-    protected boolean isIn(Digested which) {
+    protected boolean isIn(DigestSelection which) {
         return false;
     }
 

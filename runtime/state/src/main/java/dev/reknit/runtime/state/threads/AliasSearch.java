@@ -15,7 +15,7 @@ import dev.reknit.runtime.state.codecs.CacheCodec;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
@@ -218,7 +218,7 @@ final class AliasSearch {
                 edges.accept(StoredViews.storage(object));
             } else if (TypeRules.isJdk(type) || object instanceof Object[] || object instanceof TrackedCollection) {
                 for (Codec<?, ?> each : PartLayout.of(object).codecs()) {
-                    Saved<?, ?> contents = each instanceof ValueCodec ? null : Saved.read(each, object, false);
+                    SavedContents<?, ?> contents = each instanceof ValueCodec ? null : SavedContents.read(each, object, false);
                     if (contents != null) {
                         contents.references(Codec.References.to(edges));
                     }

@@ -21,7 +21,7 @@ import dev.reknit.runtime.state.UseLog;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.copy.Declarations;
@@ -235,7 +235,7 @@ public final class CallUses {
         }
     }
 
-    private void watch(List<Saved<?, ?>> copy, boolean onlyFields) {
+    private void watch(List<SavedContents<?, ?>> copy, boolean onlyFields) {
         Object object = copy.get(0).object();
         int traits = ThreadTraits.bitsOf(object.getClass());
         WatchedObject known = watched.get(object);

@@ -3,7 +3,7 @@ package dev.reknit.runtime.state.threads;
 import dev.reknit.runtime.state.EntryCursor;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.codecs.PartLayout;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
@@ -44,7 +44,7 @@ final class CopySeparation {
 
     /** {@code watched} is null if the copy is not watched. */
     private record Copy(
-            List<Saved<?, ?>> contents,
+            List<SavedContents<?, ?>> contents,
             int position,
             long at,
             @Nullable WatchedObject watched) {}
@@ -117,7 +117,7 @@ final class CopySeparation {
         }
         return hasOwn
                 ? watched.revertsBySlot()
-                : !(Saved.differs(copy.contents)
+                : !(SavedContents.differs(copy.contents)
                         && (!watched.traits.isConcurrent() || isWrittenUnseen(watched.object)));
     }
 
@@ -203,7 +203,7 @@ final class CopySeparation {
                     && !tryRevert(watched, copy)) {
                 if (watched.map != null && !watched.traits.isJdk()) {
                     failures.add(RestoreFailure.inUse(watched.place())); // Filling a cache again is harmless.
-                } else if (!log.births.isTemporary(watched.holder, watched.holderBirth)) {
+                } else if (!log.newObjects.isTemporary(watched.holder, watched.holderBirth)) {
                     log.rollback().conflict(object, watched.place());
                 }
             }

@@ -77,7 +77,7 @@ public final class LastWrites {
 
     /** Called after a collection has changed. Returns its new turn. */
     public long changed(Object collection, long turn, UndoLog log) {
-        if (pending == 0 || pending != log.mark()) {
+        if (pending == 0 || pending != log.endPosition()) {
             return turnAfterWrite(turn);
         }
         if (EntryCursor.changedByLast(log) != collection) {
@@ -92,13 +92,13 @@ public final class LastWrites {
 
     /** Returns whether undoing the newest entry would erase the write of another thread, and reports a conflict. */
     boolean keepsLast(UndoLog log) {
-        int slot = log.mark() / REFERENCES_PER_SLOT;
-        if (log.mark() > MAX_POSITION || slot >= slotsInUse || turns[slot] == 0) {
+        int slot = log.endPosition() / REFERENCES_PER_SLOT;
+        if (log.endPosition() > MAX_POSITION || slot >= slotsInUse || turns[slot] == 0) {
             return false;
         }
         EntryCursor entry = new EntryCursor(log, 0);
         entry.next();
-        if (entry.turn() == turns[slot] || log.births.isTemporary(entry.target(), entry.birth())) {
+        if (entry.turn() == turns[slot] || log.newObjects.isTemporary(entry.target(), entry.birth())) {
             return false;
         }
         Object changed = Objects.requireNonNull(entry.changed());
@@ -129,7 +129,7 @@ public final class LastWrites {
     /** Called before an entry is dropped. In a long log, an older entry may then stand for its change too. */
     void dropping(UndoLog log) {
         pending = 0;
-        if (log.mark() > MAX_POSITION) {
+        if (log.endPosition() > MAX_POSITION) {
             clear();
         }
     }

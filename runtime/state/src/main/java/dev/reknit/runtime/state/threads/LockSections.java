@@ -89,7 +89,7 @@ public final class LockSections {
         }
         // The section of the outer acquisition covers a reentrant one.
         boolean isReentrant = !held.isEmpty() && held.get(held.size() - 2) == lock;
-        heldFrom[held.size() / 2] = isReentrant ? Integer.MAX_VALUE : log.mark();
+        heldFrom[held.size() / 2] = isReentrant ? Integer.MAX_VALUE : log.endPosition();
         held.add(lock);
         held.add(lock instanceof Tracked || !(owner instanceof Tracked) ? lock : owner);
     }
@@ -136,7 +136,7 @@ public final class LockSections {
         Object owner = held.remove(held.size() - 1);
         Object lock = held.remove(held.size() - 1);
         int from = heldFrom[held.size() / 2];
-        if (log.mark() > from && Separation.IS_ON) {
+        if (log.endPosition() > from && Separation.IS_ON) {
             // The other calls on the outermost receiver wait for its lock, so it needs no history.
             release(
                     lock,
@@ -153,8 +153,8 @@ public final class LockSections {
     /** Makes the writes under the locks that an ending call releases known to the rollbacks of all threads. */
     void ending(LogScope scope, @Nullable InstanceLock held) {
 
-        HeldLocks unit = log.unit();
-        if (log.mark() == scope.start() || !Separation.IS_ON) {
+        HeldLocks unit = log.transaction();
+        if (log.endPosition() == scope.start() || !Separation.IS_ON) {
             return;
         }
         if (scope.depth > 0 && held != null && scope.heldBefore == 0 && unit == null) {
@@ -185,7 +185,7 @@ public final class LockSections {
         Section section = ended.get(count);
         section.changedCopies = hasCopies ? LoggedWrite.changedCopies(log, from) : List.of();
         section.from = from;
-        section.to = log.mark();
+        section.to = log.endPosition();
         section.lock = lock;
         if (history != null) {
             history.join(section, log);
@@ -196,9 +196,9 @@ public final class LockSections {
 
     /** Shortens the sections after the log has shrunk, and removes the empty ones beyond a count. */
     void limitPositions(int minCount) {
-        for (int i = count - 1; i >= 0 && ended.get(i).to > log.mark(); i--) {
-            ended.get(i).to = log.mark();
-            ended.get(i).from = Math.min(ended.get(i).from, log.mark());
+        for (int i = count - 1; i >= 0 && ended.get(i).to > log.endPosition(); i--) {
+            ended.get(i).to = log.endPosition();
+            ended.get(i).from = Math.min(ended.get(i).from, log.endPosition());
         }
         while (count > minCount
                 && ended.get(count - 1).from == ended.get(count - 1).to

@@ -1,12 +1,12 @@
 package dev.reknit.runtime.state.threads;
 
 import dev.reknit.runtime.state.ArrayLog;
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.EntryCursor;
-import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
 import dev.reknit.runtime.state.KeyPlace;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A location that an undo log entry covers.
  *
  * @param key a key, an index, the level of a class's fields, or {@link Undo#WHOLE}
- * @param birth the {@linkplain Births birth} of the object, if it is known
+ * @param birth the {@linkplain NewObjects birth} of the object, if it is known
  */
 record LoggedWrite(Object object, @Nullable Object key, long birth) {
     private LoggedWrite(Object object, @Nullable Object key) {
@@ -67,7 +67,7 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
                 boolean mayBeOwn = watched == null
                         || watched.hasOwnChange(snapshot.watchedAt)
                         || watched.slots.get(0).openWindows > 0;
-                if (keys.isEmpty() && mayBeOwn && Saved.differs(copy)) {
+                if (keys.isEmpty() && mayBeOwn && SavedContents.differs(copy)) {
                     to.add(new LoggedWrite(object, Undo.WHOLE));
                 }
             });
@@ -79,7 +79,7 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
     /** Adds the writes of an entry that is no snapshot. */
     static void addTo(List<LoggedWrite> writes, EntryCursor entry, UndoLog log) {
         Object object = entry.changed();
-        if (object == null || object instanceof Several || object instanceof Undo) {
+        if (object == null || object instanceof UndoGroup || object instanceof Undo) {
             return;
         }
         if (entry.commutes()) {

@@ -4,7 +4,7 @@ import dev.reknit.OwnsState;
 import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.codecs.ObjectPath;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,12 +66,12 @@ final class OwnedState {
     /** Covers a new snapshot. Returns the part that is not declared, or lies within other checkpointed objects. */
     GraphSnapshot take(GraphSnapshot snapshot, LogScope scope) {
         Set<@Nullable ObjectPath> placesOfOthers = Collections.newSetFromMap(new IdentityHashMap<>(0));
-        List<Saved<?, ?>> ofOthers = new ArrayList<>(0);
+        List<SavedContents<?, ?>> ofOthers = new ArrayList<>(0);
         List<WatchedSlot> slots = new ArrayList<>(0);
         Set<Object> declared = isDeclared(scope.actsFor()) ? null : snapshot.owned;
         UndoLog paused = UndoLog.pause(); // A comparison may run application code.
         try {
-            for (Saved<?, ?> each : snapshot.contents()) { // A referrer precedes the objects that it has led to.
+            for (SavedContents<?, ?> each : snapshot.contents()) { // A referrer precedes the objects that it has led to.
                 WatchedObject watched = uses.find(each.object());
                 if (isOfAnother(each.object(), scope)
                         || placesOfOthers.contains(each.place().owner())) {

@@ -7,7 +7,7 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.threads.LockSections.Section;
@@ -76,7 +76,7 @@ public final class Separation {
                         Object object = copy.get(0).object();
                         boolean isWatched = snapshot.watchedAt != 0
                                 && WriteEvidence.of(log).uses.find(object) != null;
-                        if (!isWatched && Saved.differs(copy)) {
+                        if (!isWatched && SavedContents.differs(copy)) {
                             needed.add(section.lock);
                         }
                     });
@@ -252,7 +252,7 @@ public final class Separation {
         for (Section section : sections) {
             if (examined.add(section.history)) {
                 for (LoggedWrite each : laterWrites(section).all()) {
-                    if (log.births.isBornSince(log.scopeEpoch(), each.birth())) {
+                    if (log.newObjects.isBornSince(log.scopeEpoch(), each.birth())) {
                         conflict(section, each.object());
                     }
                 }
@@ -278,7 +278,7 @@ public final class Separation {
     private void conflict(Section section, Object object) {
         log.rollback().conflict(object, null);
         // The application's lock may enclose half of a transaction or of a durable call, which must not stay.
-        if (section.lock instanceof InstanceLock || (log.unit() == null && !log.isWithin(CommitListener.class))) {
+        if (section.lock instanceof InstanceLock || (log.transaction() == null && !log.isWithin(CommitListener.class))) {
             keptLocks.add(section.lock);
         }
     }

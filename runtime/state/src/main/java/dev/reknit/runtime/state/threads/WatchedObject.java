@@ -1,12 +1,12 @@
 package dev.reknit.runtime.state.threads;
 
-import dev.reknit.runtime.state.Births;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.codecs.CacheCodec;
 import dev.reknit.runtime.state.codecs.MapCodec;
 import dev.reknit.runtime.state.codecs.ObjectPath;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.codecs.ValueCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ final class WatchedObject {
     /** Whether the call has obtained this object, or one that leads to it. */
     boolean isRead;
 
-    /** The {@linkplain Births birth} of the oldest collection from which it was read; 0 for any other source. */
+    /** The {@linkplain NewObjects birth} of the oldest collection from which it was read; 0 for any other source. */
     long holderBirth;
 
     /** The source to which {@link #holderBirth} belongs. */
@@ -80,11 +80,11 @@ final class WatchedObject {
     /** The time of the last search for a group that has found this object. */
     long traversal;
 
-    WatchedObject(List<Saved<?, ?>> copy) {
+    WatchedObject(List<SavedContents<?, ?>> copy) {
         object = copy.get(0).object();
         traits = ThreadTraits.of(object.getClass());
         map = traits.isConcurrent() && !(object instanceof Number) ? CacheCodec.mapOf(object) : null;
-        List<Saved<?, ?>> slices = slices(copy);
+        List<SavedContents<?, ?>> slices = slices(copy);
         WatchedSlot[] created = new WatchedSlot[slices.size()];
         for (int i = 0; i < created.length; i++) {
             created[i] = new WatchedSlot(slices.get(i));
@@ -92,21 +92,21 @@ final class WatchedObject {
         slots = List.of(created);
     }
 
-    private List<Saved<?, ?>> slices(List<Saved<?, ?>> copy) {
+    private List<SavedContents<?, ?>> slices(List<SavedContents<?, ?>> copy) {
         if (traits.isJdk() || !ThreadTraits.has(ThreadTraits.bitsOf(object.getClass()), ThreadTraits.TRACKED)) {
             return copy;
         }
-        List<Saved<?, ?>> slices = new ArrayList<>();
+        List<SavedContents<?, ?>> slices = new ArrayList<>();
         copy.forEach(each -> each.addFieldsTo(slices));
         return slices;
     }
 
     /** Continues from the copy of a nested scope. */
-    void copiedAgain(List<Saved<?, ?>> copy, long now) {
+    void copiedAgain(List<SavedContents<?, ?>> copy, long now) {
         observe(now);
         inserted = null;
         insertedAfterPruning = 0;
-        List<Saved<?, ?>> slices = slices(copy);
+        List<SavedContents<?, ?>> slices = slices(copy);
         for (int i = 0; slices.size() == slots.size() && i < slots.size(); i++) {
             slots.get(i).reset(slices.get(i));
         }
@@ -128,7 +128,7 @@ final class WatchedObject {
                     same -> MapCodec.Entries.of(key, entries.get(key)),
                     (same, saved) -> entries.get(key) == saved.values()[0],
                     (same, saved) -> entries.compute(key, (sameKey, value) -> saved.values()[0]));
-            WatchedSlot slot = new WatchedSlot(new Saved<>(codec, object, codec.read(object), place()));
+            WatchedSlot slot = new WatchedSlot(new SavedContents<>(codec, object, codec.read(object), place()));
             slot.foreignAt = now; // The value may differ from that in the snapshot.
             return slot;
         });
@@ -171,7 +171,7 @@ final class WatchedObject {
         if (!keys.isEmpty()) {
             keys.values().forEach(each -> each.observe(now, ""));
             WatchedSlot whole = slots.get(0);
-            Saved<?, ?> current = whole.last.copyAgain();
+            SavedContents<?, ?> current = whole.last.copyAgain();
             whole.foreignAt = hasSameOtherKeys(entriesOf(whole.last), entriesOf(current)) ? whole.foreignAt : now;
             whole.reset(current);
             return;
@@ -188,7 +188,7 @@ final class WatchedObject {
                 && now.entrySet().stream().allMatch(each -> before.get(each.getKey()) == each.getValue());
     }
 
-    private static Map<Object, Object> entriesOf(Saved<?, ?> copy) {
+    private static Map<Object, Object> entriesOf(SavedContents<?, ?> copy) {
         return ((MapCodec.Entries) copy.contents()).toMap();
     }
 
@@ -232,13 +232,13 @@ final class WatchedObject {
         boolean hasStableKeys =
                 map != null && entriesOf(slots.get(0).last).keySet().stream().allMatch(CopyRules::isStable);
         return hasStableKeys
-                || Reverts.covers(object)
+                || ConcurrentRestore.covers(object)
                 || (object instanceof Tracked
                         && !slots.get(slots.size() - 1).last.dependsOnOthers());
     }
 
     /** Undoes the own changes since a copy, except for conflicts. Returns whether all were undone. */
-    boolean revert(List<Saved<?, ?>> copy, long since) {
+    boolean revert(List<SavedContents<?, ?>> copy, long since) {
         boolean isComplete = true;
         Map<Object, Object> entries = keys.isEmpty() ? Map.of() : entriesOf(copy.get(0));
         for (Map.Entry<Object, WatchedSlot> each : keys.entrySet()) {
@@ -246,18 +246,18 @@ final class WatchedObject {
             isComplete &=
                     revert(slot, slot.last.with(MapCodec.Entries.of(each.getKey(), entries.get(each.getKey()))), since);
         }
-        List<Saved<?, ?>> slices = slices(copy);
+        List<SavedContents<?, ?>> slices = slices(copy);
         for (int i = 0; i < Math.min(slots.size(), slices.size()); i++) {
             isComplete &= revert(slots.get(i), slices.get(i), since);
         }
         return isComplete;
     }
 
-    private boolean revert(WatchedSlot slot, Saved<?, ?> copied, long since) {
+    private boolean revert(WatchedSlot slot, SavedContents<?, ?> copied, long since) {
         if (slot.ownAt <= since) {
             return true;
         }
-        Saved<?, ?> earlier = slot.foreignAt > since ? slot.base : copied;
+        SavedContents<?, ?> earlier = slot.foreignAt > since ? slot.base : copied;
         if (map != null
                 && !traits.isJdk()
                 && slot != slots.get(0)
@@ -267,7 +267,7 @@ final class WatchedObject {
         }
         if (slot.overwrittenAt > since
                 || (isPinned && slot.foreignAt > since)
-                || !Reverts.revert(slot.expected(), earlier)) {
+                || !ConcurrentRestore.revert(slot.expected(), earlier)) {
             return false;
         }
         slot.reset(earlier);

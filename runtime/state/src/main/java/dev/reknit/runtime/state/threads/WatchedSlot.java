@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.threads;
 
 import dev.reknit.runtime.state.codecs.ElementsCodec;
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -19,10 +19,10 @@ final class WatchedSlot {
             Set.of("poll", "pollFirst", "pollLast", "pop", "remove", "take", "takeFirst", "takeLast");
 
     /** The contents at the last comparison. */
-    Saved<?, ?> last;
+    SavedContents<?, ?> last;
 
     /** The contents after the last foreign change. */
-    Saved<?, ?> base;
+    SavedContents<?, ?> base;
 
     long ownAt;
     long foreignAt;
@@ -43,13 +43,13 @@ final class WatchedSlot {
     /** The size and head of a collection, which are compared in place of {@link #last}; null while that is current. */
     private @Nullable List<Integer> outline;
 
-    WatchedSlot(Saved<?, ?> contents) {
+    WatchedSlot(SavedContents<?, ?> contents) {
         last = contents;
         base = contents;
     }
 
     /** Continues from a new copy. */
-    void reset(Saved<?, ?> contents) {
+    void reset(SavedContents<?, ?> contents) {
         last = contents;
         outline = null;
     }
@@ -62,11 +62,11 @@ final class WatchedSlot {
     private List<Integer> currentOutline() {
         Object object = last.object();
         return List.of(
-                Saved.sizeOf(object), System.identityHashCode(object instanceof Queue<?> queue ? queue.peek() : null));
+                SavedContents.sizeOf(object), System.identityHashCode(object instanceof Queue<?> queue ? queue.peek() : null));
     }
 
     /** Returns the contents that the last comparison has found. */
-    Saved<?, ?> expected() {
+    SavedContents<?, ?> expected() {
         return outline == null ? last : last.copyAgain();
     }
 
@@ -81,7 +81,7 @@ final class WatchedSlot {
         } else if (last.matches()) {
             return;
         } else {
-            Saved<?, ?> before = last;
+            SavedContents<?, ?> before = last;
             last = before.copyAgain();
             // A field that another thread's call on the owner has set must not be taken for a filled cache.
             isForeign = isOwn
@@ -108,7 +108,7 @@ final class WatchedSlot {
                     || ((int) growth != -1 && method.contains("ecrement"));
         }
         boolean adds = ADDING.contains(method);
-        if (!Reverts.isFifo(last.object()) || !(adds || REMOVING.contains(method))) {
+        if (!ConcurrentRestore.isFifo(last.object()) || !(adds || REMOVING.contains(method))) {
             return false;
         }
         Object[] fewer = (Object[]) (adds ? before : after);

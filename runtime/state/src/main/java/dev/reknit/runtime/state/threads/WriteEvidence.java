@@ -90,7 +90,7 @@ public final class WriteEvidence implements ThreadWrites {
 
     @Override
     public void logged(Undo undo) {
-        lastWrites.logged(undo, log.mark());
+        lastWrites.logged(undo, log.endPosition());
     }
 
     @Override

@@ -43,7 +43,7 @@ public final class WriteHistory {
 
     /** Records the writes from a position on, if another thread needs them. The caller holds the lock. */
     public @Nullable Release record(UndoLog log, int from) {
-        if (!hasOtherThread() || log.mark() == from) {
+        if (!hasOtherThread() || log.endPosition() == from) {
             return null;
         }
         try {

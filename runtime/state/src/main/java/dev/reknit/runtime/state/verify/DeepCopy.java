@@ -10,7 +10,7 @@ import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.fields.Ephemerals;
@@ -45,7 +45,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable copy of an object's entire state, as a graph of {@link CopyNode}s. {@link Verification} compares two
+ * An immutable copy of an object's entire state, as a graph of {@link CopyNode}s. {@link VerificationMode} compares two
  * such copies by {@link CopyComparison}.
  *
  * <p>It uses no mark, undo log, codec or serializer, so that their defects cannot hide each other. Collections are read

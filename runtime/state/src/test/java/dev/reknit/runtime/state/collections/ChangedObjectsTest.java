@@ -175,7 +175,7 @@ class ChangedObjectsTest {
             Told told = new Told();
             TestScope.committed(() -> {
                 UndoLog log = Objects.requireNonNull(UndoLog.current());
-                int mark = log.mark();
+                int mark = log.endPosition();
                 step.on(collection);
                 log.changedSince(mark, told);
             });

@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * such as an array. The keeper is the listener for changes of the collection; a null element stands for any element.
  */
 class HandedOutsideTest {
-    private static final class Listening extends Keeper {
+    private static final class Listening extends ChangeTracker {
         private final List<@Nullable Object> met = new ArrayList<>();
 
         @Override
-        protected void told(Marked object) {
+        protected void notified(Marked object) {
             throw new AssertionError("reading is no change");
         }
 

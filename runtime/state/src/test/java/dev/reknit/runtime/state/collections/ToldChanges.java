@@ -1,6 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Watches a tracked collection during an operation, and detects unreported changes. It reads the collection at each
  * notification, as an immediate checkpoint would, so any later change needs a later notification.
  */
-final class ToldChanges extends Keeper {
+final class ToldChanges extends ChangeTracker {
     private final List<@Nullable Object> keys = new ArrayList<>();
     private boolean whole;
 
@@ -30,14 +30,14 @@ final class ToldChanges extends Keeper {
     private ToldChanges() {}
 
     @Override
-    protected void told(Marked object) {
+    protected void notified(Marked object) {
         whole = true;
         keep(object, 1);
         seen = contents(object);
     }
 
     @Override
-    protected boolean told(Marked collection, @Nullable Object key) {
+    protected boolean notified(Marked collection, @Nullable Object key) {
         keys.add(key);
         seen = contents(collection);
         return true;

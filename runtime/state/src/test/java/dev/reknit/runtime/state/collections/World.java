@@ -91,7 +91,7 @@ final class World {
         Object drawn = from.get(random.nextInt(from.size()));
         UndoLog log = UndoLog.current();
         if (log != null) {
-            UndoLog.reach(drawn, log);
+            UndoLog.copyRead(drawn, log);
         }
         return drawn;
     }

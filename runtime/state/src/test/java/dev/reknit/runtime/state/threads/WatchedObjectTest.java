@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.runtime.state.codecs.Saved;
+import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.Capture;
 import dev.reknit.runtime.state.copy.CaptureLayouts;
 import java.lang.invoke.MethodHandles;
@@ -22,7 +22,7 @@ class WatchedObjectTest {
     private final AtomicLong tickets = new AtomicLong();
 
     private static final class Watch {
-        final List<Saved<?, ?>> copy;
+        final List<SavedContents<?, ?>> copy;
         final WatchedObject watched;
         long clock;
 

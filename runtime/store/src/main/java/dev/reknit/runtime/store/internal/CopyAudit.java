@@ -1,6 +1,6 @@
 package dev.reknit.runtime.store.internal;
 
-import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.Services;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public interface CopyAudit {
     /** Returns the audits on the class path; there is none without {@code reknit-durable}. */
     static List<CopyAudit> all() {
-        return Parts.of(CopyAudit.class);
+        return Services.of(CopyAudit.class);
     }
 
     /**

@@ -27,8 +27,8 @@ import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.store.Verification;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
@@ -129,7 +129,7 @@ class StoreBackupsTest {
             long last =
                     StoreBackups.restore(backups, any.source(), new Moment(time, position), folder, null);
             assertThat(last).isLessThanOrEqualTo(position);
-            assertThat(Verification.of(folder).flaws()).isEmpty();
+            assertThat(StoreVerification.of(folder).flaws()).isEmpty();
         }
         return empty;
     }

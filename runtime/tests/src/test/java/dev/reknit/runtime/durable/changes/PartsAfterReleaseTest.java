@@ -203,7 +203,7 @@ class PartsAfterReleaseTest {
 
     /** Returns a weak reference to the change tracker of a durable object, so that a test can await its collection. */
     private static WeakReference<Object> keeperOf(Object durable) {
-        return new WeakReference<>(DurableObject.of(durable).unsaved().table().keeper());
+        return new WeakReference<>(DurableObject.of(durable).unsaved().table().changeTracker());
     }
 
     @Test

@@ -10,7 +10,7 @@ import dev.reknit.Key;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.Date;
@@ -146,7 +146,7 @@ class ReturningPartsTest {
         SimulatedDisk disk = new SimulatedDisk();
         World world = new World(disk);
         List<String> expected;
-        try (Environment.Binding strict = Verification.enable(world.environment(), Verification.Level.STRICT)) {
+        try (Environment.Binding strict = VerificationMode.enable(world.environment(), VerificationMode.Level.STRICT)) {
             List<Rack> racks = racks(2 + random.nextInt(2));
             wander(racks, random, steps);
             expected = racks.stream().map(Rack::describe).toList();

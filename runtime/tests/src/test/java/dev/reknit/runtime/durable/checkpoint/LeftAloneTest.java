@@ -308,7 +308,7 @@ class LeftAloneTest {
             Plant plant = new Plant();
             Leaf leaf = plant.grow();
             WeakReference<Object> keeper = new WeakReference<>(
-                    DurableObject.of(plant).unsaved().table().keeper());
+                    DurableObject.of(plant).unsaved().table().changeTracker());
             plant = null;
             Garbage.awaitCollected(keeper);
             leaf.size++;

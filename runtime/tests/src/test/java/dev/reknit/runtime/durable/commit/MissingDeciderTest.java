@@ -11,7 +11,7 @@ import dev.reknit.runtime.durable.Stock;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.UnitRecord;
+import dev.reknit.runtime.journal.TransactionRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
@@ -76,7 +76,7 @@ class MissingDeciderTest {
         return world;
     }
 
-    private UnitRecord inDoubt(Store store) {
+    private TransactionRecord inDoubt(Store store) {
         LogIndex index = new LogIndex();
         store.read(store.first(), index);
         assertThat(index.units().inDoubt()).hasSize(1);
@@ -94,12 +94,12 @@ class MissingDeciderTest {
         try (World after = restart()) {
             Stores.of(after.environment()).bind("ledger", World.open(new SimulatedDisk().open()));
             Store store = Stores.of(after.environment()).named("default");
-            UnitRecord doubt = inDoubt(store);
+            TransactionRecord doubt = inDoubt(store);
             assertThatThrownBy(() -> new Stock("one"))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContainingAll("custom participant ledger", "reknit in-doubt", "--commit " + doubt.id());
 
-            long unused = store.append(RecordType.UNIT, doubt.as(UnitRecord.Kind.FINISHED)::write, Durability.SYNC);
+            long unused = store.append(RecordType.UNIT, doubt.as(TransactionRecord.Kind.FINISHED)::write, Durability.SYNC);
         }
         try (World resolved = restart()) {
             assertThat(new Stock("one").goods()).containsEntry("nut", 2L);
@@ -110,8 +110,8 @@ class MissingDeciderTest {
     @Test
     void decidingStoreThatDoesNotExist_isNotCreated() {
         try (Store store = World.open(disk.open())) {
-            UnitRecord prepared = new UnitRecord(
-                    UnitRecord.Kind.PREPARED, UUID.randomUUID(), 0, "sell()", List.of("ledger"), List.of());
+            TransactionRecord prepared = new TransactionRecord(
+                    TransactionRecord.Kind.PREPARED, UUID.randomUUID(), 0, "sell()", List.of("ledger"), List.of());
             long unused = store.append(RecordType.UNIT, prepared::write, Durability.SYNC);
         }
         try (World after = restart()) {

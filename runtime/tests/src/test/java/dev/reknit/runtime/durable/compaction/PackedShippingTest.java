@@ -15,7 +15,7 @@ import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.nio.file.Path;
@@ -113,7 +113,7 @@ class PackedShippingTest {
     }
 
     private static void verify(Folder files, PackedHistory history) {
-        assertThat(Verification.of(files).isDamaged()).isFalse();
+        assertThat(StoreVerification.of(files).isDamaged()).isFalse();
         assertThat(new DurableCopyAudit().missingFiles(files, history.keys)).isEmpty();
     }
 

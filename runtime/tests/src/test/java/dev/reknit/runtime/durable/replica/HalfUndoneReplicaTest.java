@@ -28,8 +28,8 @@ class HalfUndoneReplicaTest {
             count += amount;
             if (failuresLeft > 0) {
                 UndoLog log = UndoLog.current();
-                log.begin(0, 0);
-                log.end(new FailingUndo());
+                log.beginEntry(0, 0);
+                log.endEntry(new FailingUndo());
                 throw new IllegalStateException("declined");
             }
         }
