@@ -5,11 +5,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /** Detects whether a connection takes part in a transaction of a manager, by the rules of JDBC for such connections. */
-public final class Enlistment {
+final class Enlistment {
     private Enlistment() {}
 
     /** Returns whether a connection commits each statement. Some pools enlist only at the first statement. */
-    public static boolean isAutoCommit(Connection connection) throws SQLException {
+    static boolean isAutoCommit(Connection connection) throws SQLException {
         if (connection.getAutoCommit()) {
             connection.createStatement().close();
         }
@@ -20,7 +20,7 @@ public final class Enlistment {
      * Returns whether a newly borrowed connection is enlisted: it then rejects {@code setAutoCommit(true)}. The pool may
      * discard the connection after its transaction.
      */
-    public static boolean isEnlisted(Connection borrowed) throws SQLException {
+    static boolean isEnlisted(Connection borrowed) throws SQLException {
         if (isAutoCommit(borrowed)) {
             return false;
         }

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.LongAdder;
  *       Finagle's {@code RetryBudget}, the source of the fraction and floor over ten seconds.
  * </ol>
  */
-public final class Budget {
+final class Budget {
     private static final int BUCKETS = 10;
     private static final long BUCKET_NANOS = 1_000_000_000L;
 
@@ -57,7 +57,7 @@ public final class Budget {
     }
 
     /** Returns the budget with the given name in an environment. */
-    public static Budget named(PlanContext context, String name) {
+    static Budget named(PlanContext context, String name) {
         Environment environment = context.environment();
         return context.named(
                 name,
@@ -69,7 +69,7 @@ public final class Budget {
     }
 
     /** Returns the name under which methods share this budget. */
-    public String name() {
+    String name() {
         return name;
     }
 
@@ -78,12 +78,12 @@ public final class Budget {
      *
      * @param method identifies the method and policy
      */
-    public void grant(String method, BudgetNumbers numbers) {
+    void grant(String method, BudgetNumbers numbers) {
         numbersByMethod.put(method, numbers);
     }
 
     /** Counts a call, extra attempts not included. */
-    public void called() {
+    void called() {
         calls.increment();
     }
 
@@ -92,7 +92,7 @@ public final class Budget {
      *
      * @return false if it must not be made
      */
-    public boolean withdraw(Environment environment) {
+    boolean withdraw(Environment environment) {
         boolean isGranted = withdraw(environment.clock().nanoTime());
         meters.asked(isGranted);
         return isGranted;
@@ -148,12 +148,12 @@ public final class Budget {
     }
 
     /** Returns the number of calls counted so far. */
-    public long calls() {
+    long calls() {
         return calls.sum();
     }
 
     /** Returns the number of extra attempts that were requested and refused. */
-    public long refused() {
+    long refused() {
         return meters.refused();
     }
 

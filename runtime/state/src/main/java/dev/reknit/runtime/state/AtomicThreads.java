@@ -6,10 +6,8 @@ import java.lang.invoke.VarHandle;
 /**
  * Counts the running atomic calls by thread, so that a read barrier outside of them costs one load, also in a scope.
  * Threads that share a counter only make each other look up their logs. Thread-safe.
- *
- * @hidden Internal; not part of the API.
  */
-public final class AtomicThreads {
+final class AtomicThreads {
     private static final int COUNTERS = 256;
 
     /** Gives each counter a cache line of its own. */
@@ -21,12 +19,12 @@ public final class AtomicThreads {
     private AtomicThreads() {}
 
     /** Notes that this thread begins an atomic call, or ends it if the argument is false. */
-    public static void count(boolean begins) {
+    static void count(boolean begins) {
         int unused = (int) COUNTER.getAndAdd(CALLS, index(), begins ? 1 : -1);
     }
 
     /** Returns false if this thread is in no atomic call. A plain read suffices for the thread's own write. */
-    public static boolean mayIncludeCurrent() {
+    static boolean mayIncludeCurrent() {
         return CALLS[index()] != 0;
     }
 

@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each table is copied once, however many nested calls use its entity. A table whose keys are declared as values
  * needs no copy. Belongs to one thread.
- *
- * @hidden Internal; not part of the API.
  */
-public final class EntityTables {
+final class EntityTables {
     private static final ClassValue<Field[]> FIELDS = new ClassValue<>() {
         @Override
         protected Field[] computeValue(Class<?> type) {
@@ -38,7 +36,7 @@ public final class EntityTables {
     private final Map<Object, @Nullable Touch> copies = new IdentityHashMap<>(4);
 
     /** Returns whether an entity has a field that may hold a table which needs a copy. */
-    public static boolean mayBeIn(Object entity) {
+    static boolean mayBeIn(Object entity) {
         return FIELDS.get(entity.getClass()).length > 0;
     }
 
@@ -61,7 +59,7 @@ public final class EntityTables {
      *
      * @param states the locked durable objects, at least one
      */
-    public void copyFrom(Object entity, List<StateParts> states) {
+    void copyFrom(Object entity, List<StateParts> states) {
         try {
             for (Field field : FIELDS.get(entity.getClass())) {
                 copy(field.get(entity), states);
@@ -97,7 +95,7 @@ public final class EntityTables {
     }
 
     /** Returns the copies of the tables that have become parts. A rollback restores them after all log entries. */
-    public List<Touch> ofParts(Predicate<Object> isPart) {
+    List<Touch> ofParts(Predicate<Object> isPart) {
         return copies.values().stream()
                 .filter(Objects::nonNull)
                 .filter(each -> isPart.test(each.object))

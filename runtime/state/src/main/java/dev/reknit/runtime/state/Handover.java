@@ -7,25 +7,23 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * Passes an object's lock from a call to background work, without a thread that waits for the call. The work leaves an
  * <i>action</i>, which the holder runs before it releases the lock. A <i>reservation</i> then keeps further calls from
  * taking the lock before the work does. Thread-safe.
- *
- * @hidden Internal; not part of the API.
  */
-public final class Handover {
+final class Handover {
     private final Queue<Runnable> actions = new ConcurrentLinkedQueue<>();
 
     /** The value of {@link System#nanoTime} at which the reservation expires; 0 if there is none. */
     private volatile long reservedUntil;
 
-    public void add(Runnable action) {
+    void add(Runnable action) {
         actions.add(action);
     }
 
-    public boolean hasActions() {
+    boolean hasActions() {
         return !actions.isEmpty();
     }
 
     /** Runs the actions. The caller holds the lock. Does not throw, since the caller has to release it. */
-    public void runActions() {
+    void runActions() {
         try {
             for (Runnable each = actions.peek(); each != null; each = actions.peek()) {
                 each.run();
@@ -36,15 +34,15 @@ public final class Handover {
         }
     }
 
-    public void reserve(long nanos) {
+    void reserve(long nanos) {
         reservedUntil = (System.nanoTime() + nanos) | 1;
     }
 
-    public void endReservation() {
+    void endReservation() {
         reservedUntil = 0;
     }
 
-    public boolean isReserved() {
+    boolean isReserved() {
         long until = reservedUntil;
         return until != 0 && until - System.nanoTime() > 0;
     }

@@ -15,12 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * search of the whole state distinguishes the two cases, so this class records which keepers have made one. A state is
  * searched when it is released or reloaded, and a deleted one has no parts. A durable object that the application just
  * drops is not searched, so a write to any of its former parts causes the warning.
- *
- * @hidden Internal; not part of the API.
  */
-public final class Orphans {
+final class Orphans {
     /** Whether this thread is currently filling an object with new state. */
-    public static final ThreadLocal<Boolean> REFILLING = ThreadLocal.withInitial(() -> false);
+    static final ThreadLocal<Boolean> REFILLING = ThreadLocal.withInitial(() -> false);
 
     /** The ids of the keepers that have searched their state. Ids wrap around, so this takes at most 4 MiB. */
     private static final BitSet SEARCHED = new BitSet(0);
@@ -30,15 +28,15 @@ public final class Orphans {
 
     private Orphans() {}
 
-    public static synchronized void setSearched(long keeperId, boolean searched) {
+    static synchronized void setSearched(long keeperId, boolean searched) {
         SEARCHED.set(Math.toIntExact(keeperId), searched);
     }
 
-    public static synchronized boolean wasSearched(long keeperId) {
+    static synchronized boolean wasSearched(long keeperId) {
         return SEARCHED.get(Math.toIntExact(keeperId));
     }
 
-    public static void report(Marked part) {
+    static void report(Marked part) {
         if (REFILLING.get()) {
             return;
         }

@@ -18,17 +18,15 @@ import java.util.Objects;
  * mark. Objects are held weakly and by identity. The caller holds the lock that {@code ChangeTracker} uses for the object.
  *
  * <p>This class is separate so that Caffeine is loaded only when an object is first moved or shared.
- *
- * @hidden Internal; not part of the API.
  */
-public final class Sharers {
+final class Sharers {
 
     private static final Cache<Object, Map<Long, Long>> CLAIMS =
             Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
     private Sharers() {}
 
-    public static void add(Object object, long keeperId, long claim) {
+    static void add(Object object, long keeperId, long claim) {
         Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, any -> new HashMap<>(2)));
         if (claims.put(keeperId, claim) == null && Integer.bitCount(claims.size()) == 1) {
             // Drop the claims of keepers that are no longer open, since an object may outlive many keepers. Doing so
@@ -38,13 +36,13 @@ public final class Sharers {
     }
 
     /** Returns a keeper's claim on an object, or 0 if it has none. */
-    public static long claim(Object object, long keeperId) {
+    static long claim(Object object, long keeperId) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         return claims == null ? 0 : claims.getOrDefault(keeperId, 0L);
     }
 
     /** Removes a claim, and returns whether others remain. */
-    public static boolean remove(Object object, long keeperId) {
+    static boolean remove(Object object, long keeperId) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         if (claims == null) {
             return false;
@@ -57,7 +55,7 @@ public final class Sharers {
     }
 
     /** Returns the keepers that are open, and removes the claims of the others. */
-    public static List<ChangeTracker> of(Object object) {
+    static List<ChangeTracker> of(Object object) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         if (claims == null) {
             return List.of();

@@ -16,10 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches for objects that belong to the state now, or have belonged to it during the outermost call. It therefore
  * follows the present references of each object, and the old ones in the undo log. Used once, while the log is paused.
- *
- * @hidden Internal; not part of the API.
  */
-public final class StateSearch {
+final class StateSearch {
     private static final Set<String> PACKAGES_OF_ENTRIES =
             Set.of(UndoLog.class.getPackageName() + ".collections", UndoLog.class.getPackageName() + ".keys");
 
@@ -32,12 +30,12 @@ public final class StateSearch {
     /** The objects that have not been found so far. */
     private final Set<Object> sought;
 
-    public StateSearch(Set<Object> sought) {
+    StateSearch(Set<Object> sought) {
         this.sought = sought;
     }
 
     /** Returns the list to which the caller adds the old values of an object. */
-    public List<@Nullable Object> oldValuesOf(Object changed) {
+    List<@Nullable Object> oldValuesOf(Object changed) {
         return oldValues.computeIfAbsent(changed, any -> new ArrayList<>());
     }
 
@@ -46,7 +44,7 @@ public final class StateSearch {
      *
      * @throws IllegalStateException if an object cannot be read
      */
-    public void removeReachable(Set<? extends @Nullable Object> roots) {
+    void removeReachable(Set<? extends @Nullable Object> roots) {
         roots.forEach(this::add);
         for (Object next = pending.poll(); next != null && !sought.isEmpty(); next = pending.poll()) {
             oldValues.getOrDefault(next, List.of()).forEach(this::add);

@@ -11,12 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@link KeyedTable}s that one thread's outermost call has changed, and those that its rollback must refill.
- *
- * @hidden Internal; not part of the API.
- */
-public final class TableChanges {
+/** The {@link KeyedTable}s that one thread's outermost call has changed, and those that its rollback must refill. */
+final class TableChanges {
     /** A table is copied after this many changes, and one more for every {@link #KEYS_PER_CHANGE} of its keys. */
     private static final int FREE_CHANGES = 256;
 
@@ -119,7 +115,7 @@ public final class TableChanges {
     }
 
     /** Returns whether a collection is copied only for a bulk change, which costs its size in any case. */
-    public boolean logsKeys(@Nullable Object collection, UndoLog log) {
+    boolean logsKeys(@Nullable Object collection, UndoLog log) {
         Use use = find(collection);
         return use != null && TableLog.logsKeys(use.table, log);
     }
@@ -149,7 +145,7 @@ public final class TableChanges {
     }
 
     /** Takes over the copy of a table, to which older changes may have to be applied. Returns the rest of a snapshot. */
-    public GraphSnapshot withoutTable(GraphSnapshot snapshot) {
+    GraphSnapshot withoutTable(GraphSnapshot snapshot) {
         Use use = find(snapshot.root());
         if (use == null) {
             return snapshot;
@@ -169,7 +165,7 @@ public final class TableChanges {
     }
 
     /** Restores the deferred tables. The keys of one may depend on another, and each pass corrects at least one. */
-    public void refill() {
+    void refill() {
         boolean hasChanged = true;
         for (int pass = 0; hasChanged && pass < Math.min(deferred.size(), Rollback.MAX_PASSES); pass++) {
             hasChanged = false;
@@ -197,7 +193,7 @@ public final class TableChanges {
     }
 
     /** Ends a rollback, and reports the tables that could not be restored, as when two keys are equal now. */
-    public void finish(List<RestoreFailure> failures, boolean handsOver, UndoLog log) {
+    void finish(List<RestoreFailure> failures, boolean handsOver, UndoLog log) {
         while (!deferred.isEmpty()) {
             Use use = deferred.remove(deferred.size() - 1);
             SavedContents<?, ?> copy = Objects.requireNonNull(use.copy);

@@ -6,17 +6,15 @@ import org.jspecify.annotations.Nullable;
  * An undo log entry that only announces a change: a comparison has found that an object differs from its copy, a
  * {@link Touch}. A commit finds the object through this entry. Undoing it does nothing, because a rollback restores the
  * copy separately.
- *
- * @hidden Internal; not part of the API.
  */
-public final class TouchUndo extends Undo {
-    public static final Undo PART = new TouchUndo();
+final class TouchUndo extends Undo {
+    static final Undo PART = new TouchUndo();
     /** For an object that is not known to belong to the state of a durable object. */
-    public static final Undo POSSIBLE_PART = new TouchUndo();
+    static final Undo POSSIBLE_PART = new TouchUndo();
 
     private TouchUndo() {}
 
-    public static void append(Touch touch, UndoLog log) {
+    static void append(Touch touch, UndoLog log) {
         log.beginEntry(/* moreReferences= */ 1, /* moreNumbers= */ 0);
         log.put(touch.object);
         log.endEntry(touch.certain ? PART : POSSIBLE_PART);

@@ -23,14 +23,12 @@ import org.jspecify.annotations.Nullable;
  * a record, so that they can be copied before the call changes them. It searches records, lambdas, arrays and JDK
  * containers, because no woven code notices when an object is taken out of those. The fields of an object of any other
  * class are read only if that object is the argument itself, since a service may lead to the whole application.
- *
- * @hidden Internal; not part of the API.
  */
-public final class Wrappers {
+final class Wrappers {
     /** The maximum number of objects examined per argument, nearest first. */
     private static final int MAX_OBJECTS = 1 << 12;
 
-    public static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+    static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             return Stream.<Class<?>>iterate(type, each -> !TypeRules.isJdk(each), Class::getSuperclass)
@@ -47,7 +45,7 @@ public final class Wrappers {
     private int budget;
 
     /** Returns whether an object is untracked, or is a lambda (a hidden class), which may have captured one. */
-    public static boolean mayHoldUntracked(@Nullable Object object) {
+    static boolean mayHoldUntracked(@Nullable Object object) {
         return object != null
                 && (CopyRules.isCopied(object) || object.getClass().isHidden());
     }
@@ -57,11 +55,11 @@ public final class Wrappers {
      *
      * @param accepts returns true if it accepts an object, whose contents are then not searched
      */
-    public void offer(Object argument, Predicate<Object> accepts) {
+    void offer(Object argument, Predicate<Object> accepts) {
         offer(argument, MAX_OBJECTS, accepts);
     }
 
-    public void offer(Object argument, int limit, Predicate<Object> accepts) {
+    void offer(Object argument, int limit, Predicate<Object> accepts) {
         budget = limit;
         add(argument);
         for (Object next = pending.poll(); next != null; next = pending.poll()) {
@@ -110,7 +108,7 @@ public final class Wrappers {
     }
 
     /** Has the running search examine an object too. */
-    public void add(@Nullable Object object) {
+    void add(@Nullable Object object) {
         if (budget-- > 0 && object != null && mayHoldUntracked(object) && seen.add(object)) {
             pending.add(object);
         }

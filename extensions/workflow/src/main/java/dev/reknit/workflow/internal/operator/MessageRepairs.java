@@ -22,12 +22,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists, sends and discards messages for an operator. Thread-safe.
- *
- * @hidden Internal; not part of the API.
- */
-public record MessageRepairs(RunStore store) {
+/** Lists, sends and discards messages for an operator. Thread-safe. */
+record MessageRepairs(RunStore store) {
     public List<Pending> pending(String name, String key, boolean withPayloads) {
         return RecordedValues.of(unread(name, key, store.find(name, key))
                 .flatMap(each -> Stream.ofNullable(withPayloads ? store.inbox().read(each) : each)));

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * deletes them if the store is intact without them. Log shipping needs none of them, since it sends the
  * {@linkplain dev.reknit.runtime.durable packs} that replace them.
  */
-public final class RetainedJournal {
+final class RetainedJournal {
     private RetainedJournal() {}
 
-    public static void prune(Folder store, StoreSettings settings) throws IOException {
+    static void prune(Folder store, StoreSettings settings) throws IOException {
         KeyProvider keys = FolderStoreSettings.of(settings).keys();
         long firstNeededPosition = BackupSchedule.releaseJournal(store, settings, keys);
         Set<String> segments = Set.copyOf(StoreLayout.retainedBefore(store, firstNeededPosition));

@@ -4,18 +4,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Lists the types to which the instances of a class can be assigned. Thread-safe.
- *
- * @hidden Internal; not part of the API.
- */
-public final class AssignableTypes extends ClassValue<Class<?>[]> {
+/** Lists the types to which the instances of a class can be assigned. Thread-safe. */
+final class AssignableTypes extends ClassValue<Class<?>[]> {
     private static final AssignableTypes ALL = new AssignableTypes();
 
     private AssignableTypes() {}
 
     /** Returns the class, followed by its superclasses and interfaces. The caller must not change the array. */
-    public static Class<?>[] of(Class<?> type) {
+    static Class<?>[] of(Class<?> type) {
         return ALL.get(type);
     }
 

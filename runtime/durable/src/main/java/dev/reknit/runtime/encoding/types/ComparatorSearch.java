@@ -17,17 +17,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the comparators and clocks within a value, such as the lambda in a {@code TreeMap}, so that {@link
  * ConstructorValues} can name them. It traverses the value by encoding it, and discards the bytes.
- *
- * @hidden Internal; not part of the API.
  */
-public final class ComparatorSearch {
+final class ComparatorSearch {
     private ComparatorSearch() {}
 
     /**
      * Returns the comparators and clocks in a value, except the saveable ones of the JDK and the supported libraries.
      * Searches fields and wrappers, but not the elements of the JDK's collections.
      */
-    public static List<Object> all(@Nullable Object value) {
+    static List<Object> all(@Nullable Object value) {
         return find(value, each -> false);
     }
 
@@ -57,7 +55,7 @@ public final class ComparatorSearch {
      * @param visitor receives two kinds of value: all that cannot be saved, and the saveable comparators and clocks
      *     from outside the JDK. For the second kind, it returns whether to skip their contents
      */
-    public static void search(@Nullable Object value, StateWriter to, Predicate<Object> visitor) {
+    static void search(@Nullable Object value, StateWriter to, Predicate<Object> visitor) {
         to.unsaveable(visitor); // Turns the writer into a search.
         UndoLog paused = UndoLog.pause();
         try {
@@ -79,7 +77,7 @@ public final class ComparatorSearch {
     }
 
     /** Returns whether saving only the name of a value loses no data: it is a clock, or deeply immutable. */
-    public static boolean hasNothingToSave(Object value) {
+    static boolean hasNothingToSave(Object value) {
         if (value instanceof InstantSource) {
             return true;
         }
@@ -113,7 +111,7 @@ public final class ComparatorSearch {
     /**
      * Returns whether a comparator or clock has an unwoven class that is saved by its fields or its serialized form.
      */
-    public static boolean isUnwoven(Object value) {
+    static boolean isUnwoven(Object value) {
         return LibraryTypes.isUnwoven(Serializers.of(value.getClass()));
     }
 
@@ -121,7 +119,7 @@ public final class ComparatorSearch {
      * Returns whether a value that the visitor of a {@link #search} has received is of the first kind, which cannot be
      * saved. That includes a JDK wrapper that hides a lambda, although its class has a serializer.
      */
-    public static boolean isUnsaveable(Object value) {
+    static boolean isUnsaveable(Object value) {
         Serializer serializer = Serializers.of(value.getClass());
         return serializer instanceof RefusedSerializer || !serializer.isComparatorOrClock;
     }

@@ -15,17 +15,15 @@ import java.util.Set;
 /**
  * Computes the classes that are reachable through the declared types of fields: type arguments, bounds, array
  * components, the permitted subclasses of sealed types, and transitively their fields. JDK classes are excluded.
- *
- * @hidden Internal; not part of the API.
  */
-public final class DeclaredTypes {
+final class DeclaredTypes {
     private final Set<Class<?>> found = new LinkedHashSet<>();
     private final Deque<Class<?>> pending = new ArrayDeque<>();
     private final Set<Type> seen = new LinkedHashSet<>();
 
     private DeclaredTypes() {}
 
-    public static Set<Class<?>> from(Iterable<Class<?>> start) {
+    static Set<Class<?>> from(Iterable<Class<?>> start) {
         DeclaredTypes types = new DeclaredTypes();
         start.forEach(types::add);
         while (!types.pending.isEmpty()) {

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the initializer of a field without a constructor, through the static method into which the weaver has copied it.
  * Recovery needs this for a field that was added after the object was saved, and for a comparator or clock that was
  * saved by the name of its field. Thread-safe.
- *
- * @hidden Internal; not part of the API.
  */
-public final class FieldInitializers {
+final class FieldInitializers {
     /**
      * The name prefix of the static method that evaluates a field's initializer. The name of the field follows the
      * prefix.
@@ -52,20 +50,20 @@ public final class FieldInitializers {
     private FieldInitializers() {}
 
     /** Sets a field to the value of its initializer, if that {@linkplain #canInitialize can run alone}. */
-    public static void initialize(Field field, Object holder) {
+    static void initialize(Field field, Object holder) {
         if (canInitialize(field)) {
             Instances.set(field, holder, evaluate(initializers(field), field.getDeclaringClass(), field.getName()));
         }
     }
 
     /** Returns whether a field has an initializer that needs neither its object nor an argument. */
-    public static boolean canInitialize(Field field) {
+    static boolean canInitialize(Field field) {
         return Saveable.class.isAssignableFrom(field.getDeclaringClass())
                 && initializers(field).get(field.getDeclaringClass()).containsKey(field.getName());
     }
 
     /** Returns whether the weaver has copied the initializer of a final field. */
-    public static boolean hasFinal(Class<?> owner, String field) {
+    static boolean hasFinal(Class<?> owner, String field) {
         return OF_FINAL_FIELDS.get(owner).containsKey(field);
     }
 

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Checks the recovered values of one class's generic fields against their declared type arguments, which may have
  * changed since the values were saved. For example, it converts the elements of a {@code List<Integer>} that has become
  * a {@code List<Long>}. Thread-safe.
- *
- * @hidden Internal; not part of the API.
  */
-public final class GenericFields {
+final class GenericFields {
     private record Declared(Field field, Variable variable, ResolvedType type) {
         Declared(Field field, ResolvedType type) {
             this(field, Variable.of(field), type);
@@ -29,7 +27,7 @@ public final class GenericFields {
     /** The fields that involve the application's own generic classes, which are only checked. */
     private final List<Declared> generic = new ArrayList<>();
 
-    public GenericFields(Class<?> type) {
+    GenericFields(Class<?> type) {
         TypeArguments.of(type).forEach((field, resolved) -> generic.add(new Declared(field, resolved)));
         for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
@@ -48,7 +46,7 @@ public final class GenericFields {
      * Converts and checks the fields of an object, and returns whether any element was converted. If the object was
      * {@code constructed} by the application, its final fields cannot be replaced.
      */
-    public boolean convert(Object object, boolean constructed) {
+    boolean convert(Object object, boolean constructed) {
         boolean converted = false;
         try {
             for (Declared each : collections) {

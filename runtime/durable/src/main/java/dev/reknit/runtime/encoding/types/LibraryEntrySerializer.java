@@ -15,10 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Saves a library's subclass of {@link SimpleImmutableEntry} that adds no fields. The entries of Guava's
  * {@code TreeRangeMap} have become such objects; in older releases they have the fields {@code range} and {@code
  * value}.
- *
- * @hidden Internal; not part of the API.
  */
-public final class LibraryEntrySerializer extends Serializer {
+final class LibraryEntrySerializer extends Serializer {
     /** The class that {@code Maps.immutableEntry} returned until Guava replaced it with that of the JDK. */
     private static final String REMOVED = "com.google.common.collect.ImmutableEntry";
 
@@ -44,7 +42,7 @@ public final class LibraryEntrySerializer extends Serializer {
     }
 
     /** Returns the serializer that reads a stored entry whose class no longer exists; null for any other class. */
-    public static @Nullable Serializer ofRemoved(String name) {
+    static @Nullable Serializer ofRemoved(String name) {
         return name.equals(REMOVED)
                 ? new LibraryEntrySerializer(SimpleImmutableEntry.class, new Shape(name, List.of(), FIELDS))
                 : null;

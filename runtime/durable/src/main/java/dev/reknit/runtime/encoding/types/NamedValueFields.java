@@ -31,10 +31,8 @@ import java.util.function.Function;
  *       comparator of a sorted collection is saved with the name of the field, or with that of a constant.
  *   <li>{@link #noteBeforeSave}: does the same for the collections that calls have assigned. It skips all final fields.
  * </ul>
- *
- * @hidden Internal; not part of the API.
  */
-public final class NamedValueFields {
+final class NamedValueFields {
     private static final ClassValue<Field[]> DECLARED_FIELDS = new ClassValue<>() {
         @Override
         protected Field[] computeValue(Class<?> type) {
@@ -53,7 +51,7 @@ public final class NamedValueFields {
     private NamedValueFields() {}
 
     /** Notes that a constructor has reported an assignment to a field. */
-    public static void add(Class<?> owner, String field) {
+    static void add(Class<?> owner, String field) {
         NAMED_FIELDS.get(owner).add(field);
     }
 
@@ -64,7 +62,7 @@ public final class NamedValueFields {
      *
      * @param origins returns the names that a value got when it was assigned, one for each field that has received it
      */
-    public static Map<Name, Object> values(Object root, StateTypes types, Function<Object, List<Origin>> origins) {
+    static Map<Name, Object> values(Object root, StateTypes types, Function<Object, List<Origin>> origins) {
         Map<Name, Object> values = new HashMap<>();
         for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
             if (!isWoven(level) || NAMED_FIELDS.get(level).isEmpty()) {
@@ -108,7 +106,7 @@ public final class NamedValueFields {
      * Returns a <i>token</i> for each comparator that recovery can take only from the constructed durable object. A
      * token stands for the identity of a comparator, without keeping it alive.
      */
-    public static Map<Name, Object> tokens(Object root) {
+    static Map<Name, Object> tokens(Object root) {
         Map<Name, Object> tokens = new HashMap<>();
         for (Class<?> level = root.getClass(); isWoven(level); level = level.getSuperclass()) {
             Set<String> named = NAMED_FIELDS.get(level);
@@ -132,7 +130,7 @@ public final class NamedValueFields {
      * @param searches initially empty, and shared by all calls of one recovery, so that an object with many holders is
      *     searched only once for each field
      */
-    public static void noteRecovered(Object holder, Map<Name, StateWriter> searches) {
+    static void noteRecovered(Object holder, Map<Name, StateWriter> searches) {
         for (Class<?> level = holder.getClass(); isWoven(level); level = level.getSuperclass()) {
             Set<String> named = NAMED_FIELDS.get(level);
             if (named.isEmpty()) {
@@ -151,7 +149,7 @@ public final class NamedValueFields {
      * Reports to {@link WholeComparators} the collections that calls have assigned to the fields of an object that is
      * about to be written. Final fields are skipped, since no call can have replaced their collections.
      */
-    public static void noteBeforeSave(Object holder) {
+    static void noteBeforeSave(Object holder) {
         for (Class<?> level = holder.getClass(); isWoven(level); level = level.getSuperclass()) {
             Set<String> named = NAMED_FIELDS.get(level);
             if (named.isEmpty()) {

@@ -8,12 +8,8 @@ import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.InstanceLock;
 import java.util.List;
 
-/**
- * Writes a reference to another durable object, as its class and its key.
- *
- * @hidden Internal; not part of the API.
- */
-public final class OwnerSerializer extends Serializer {
+/** Writes a reference to another durable object, as its class and its key. */
+final class OwnerSerializer extends Serializer {
     private static final ClassValue<Serializer> BY_CLASS = new ClassCache<>() {
         @Override
         protected Serializer computeValue(Class<?> type) {
@@ -29,7 +25,7 @@ public final class OwnerSerializer extends Serializer {
         super(type, List.of(shape), Descriptor.of(Kind.NAMED, List.of(shape.bare())));
     }
 
-    public static Serializer of(Class<?> type) {
+    static Serializer of(Class<?> type) {
         return BY_CLASS.get(type);
     }
 

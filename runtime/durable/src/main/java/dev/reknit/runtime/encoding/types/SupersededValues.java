@@ -18,10 +18,8 @@ import java.util.function.LongConsumer;
  * <p>The objects in such a value must not be created. They may have left the state, so their {@code AfterRecovery}
  * methods must not run, and their classes may be gone. Their newest records may even be inconsistent: an untracked
  * object that has left the state is still compared and saved, while its new owner changes it under another lock.
- *
- * @hidden Internal; not part of the API.
  */
-public final class SupersededValues {
+final class SupersededValues {
     private final StoredGraph stored;
     /** For the bytes of each record, the offsets of its superseded values. */
     private final Map<byte[], BitSet> positions = new IdentityHashMap<>(0);
@@ -31,7 +29,7 @@ public final class SupersededValues {
     /** Whether the value that was scanned last refers to an object. Other values are simply read. */
     private boolean hasObject;
 
-    public SupersededValues(StoredGraph stored) {
+    SupersededValues(StoredGraph stored) {
         this.stored = stored;
     }
 
@@ -40,7 +38,7 @@ public final class SupersededValues {
      *
      * @param at the offset of the contents in the map's own record
      */
-    public void find(int slot, int at) {
+    void find(int slot, int at) {
         // What follows the map's own record: further entries (MORE), and changes by key (CHANGES).
         List<Chunk> chunks = stored.chunks(slot);
         ByteInput own = stored.input(slot);
@@ -87,7 +85,7 @@ public final class SupersededValues {
     }
 
     /** Skips the next value if it is superseded, and returns whether it was. */
-    public boolean skip(ByteInput in) {
+    boolean skip(ByteInput in) {
         BitSet offsets = positions.isEmpty() ? null : positions.get(in.bytes);
         if (offsets == null || !offsets.get(in.at)) {
             return false;

@@ -50,12 +50,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the state is not <i>exclusive</i>, a wrapper around a named comparator is saved as data. Those bytes must not
  * change: the members of a cluster compare their hashes, also with a member of the last release and with a stored log.
- *
- * @hidden Internal; not part of the API.
  */
-public final class WholeComparators {
+final class WholeComparators {
     /** The first {@link Name#index} of such names. Each comparator has an even one, and its reverse the next. */
-    public static final int FIRST = 1 << 17;
+    static final int FIRST = 1 << 17;
 
     /** The token of each comparator that has a whole name. */
     private static final Map<Object, Token> TOKENS = Caffeine.newBuilder()
@@ -99,7 +97,7 @@ public final class WholeComparators {
     // ---- naming the comparators that constructors assign
 
     /** Names those comparators in the value of a field that cannot be saved as data. */
-    public static void assigned(@Nullable Object value, String owner, String field, boolean hasInitializer) {
+    static void assigned(@Nullable Object value, String owner, String field, boolean hasInitializer) {
         Map<Object, Object> collections = new IdentityHashMap<>(1);
         findComparators(value, collections).forEach((index, order) -> {
             // A reverse that the search has just created needs no name, since nothing else holds it. The reverse of a
@@ -122,7 +120,7 @@ public final class WholeComparators {
     }
 
     /** Returns the outermost comparators in a value, and their reverses, by index. */
-    public static Map<Integer, Object> indexed(@Nullable Object value) {
+    static Map<Integer, Object> indexed(@Nullable Object value) {
         return findComparators(value, new IdentityHashMap<>(1));
     }
 
@@ -162,7 +160,7 @@ public final class WholeComparators {
     }
 
     /** Names a wrapper that was read from a constant. Its lambda has no name, since no constructor has assigned it. */
-    public static void recovered(Object order, StateTypes types) {
+    static void recovered(Object order, StateTypes types) {
         Name constant = isNamed(order) ? null : ComparatorConstants.find(order, types);
         if (constant != null) {
             addOrigin(order, new Origin(constant, /* hasInitializer= */ false));
@@ -174,7 +172,7 @@ public final class WholeComparators {
     }
 
     /** Returns whether a comparator has any whole name. */
-    public static boolean isNamed(Object order) {
+    static boolean isNamed(Object order) {
         return TOKENS.containsKey(order);
     }
 
@@ -182,7 +180,7 @@ public final class WholeComparators {
      * Adds the token of each comparator in a field of a durable object, before its recovery. The object's {@link
      * StateTypes} keeps them for {@link #applies}. They do not keep alive what a lambda has captured.
      */
-    public static void addTokens(@Nullable Object value, String owner, String field, Map<Name, Object> tokens) {
+    static void addTokens(@Nullable Object value, String owner, String field, Map<Name, Object> tokens) {
         indexed(value).forEach((index, order) -> {
             Token token = TOKENS.get(order);
             if (token != null) {
@@ -214,7 +212,7 @@ public final class WholeComparators {
     // ---- the fields that each collection belongs to
 
     /** Returns whether a value is a sorted collection, or may be a view of one, that belongs to no field yet. */
-    public static boolean isUnassignedCollection(@Nullable Object value) {
+    static boolean isUnassignedCollection(@Nullable Object value) {
         return (value instanceof Collection || value instanceof Map)
                 && fieldsOf(value).isEmpty();
     }
@@ -224,7 +222,7 @@ public final class WholeComparators {
      *
      * @param searches keeps the search of each field, so that objects which many holders share are visited once
      */
-    public static void reassigned(@Nullable Object value, String owner, String field, Map<Name, StateWriter> searches) {
+    static void reassigned(@Nullable Object value, String owner, String field, Map<Name, StateWriter> searches) {
         Name name = fieldItself(owner, field);
         if (value instanceof Collection || value instanceof Map) {
             assignToField(value, name);
@@ -283,7 +281,7 @@ public final class WholeComparators {
      * or else a newly chosen one; or else one that another durable object has given. Returns null if recovery could
      * resolve none of them, or if the comparator has to be saved as data.
      */
-    public static @Nullable Name chooseName(Object order, StateWriter to) {
+    static @Nullable Name chooseName(Object order, StateWriter to) {
         Token token = TOKENS.get(order);
         // A writer without an allowlist belongs to no durable object. It may name any comparator, and its choice does
         // not last.
@@ -375,7 +373,7 @@ public final class WholeComparators {
      *
      * @param collection the sorted collection of the JDK whose comparator is written; null for any other holder
      */
-    public static @Nullable Name constantInstead(
+    static @Nullable Name constantInstead(
             Object order, Name name, @Nullable Object collection, StateTypes types) {
         Token token = TOKENS.get(order);
         if (token == null || !containsField(token.collectionFields, name)) {
@@ -400,7 +398,7 @@ public final class WholeComparators {
      * That is the case if exactly one field names its comparator, the collection is not in that field, and a constant
      * holds the comparator too.
      */
-    public static boolean isOutsideItsField(@Nullable Object order, Object collection, StateTypes types) {
+    static boolean isOutsideItsField(@Nullable Object order, Object collection, StateTypes types) {
         Token token = order == null ? null : TOKENS.get(order);
         if (order == null || token == null || mustBeData(order, types.owners())) {
             return false;

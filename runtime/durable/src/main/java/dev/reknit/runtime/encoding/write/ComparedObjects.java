@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * <i>place</i> is an index in that table. Each method that compares an object also renews its fingerprint, so a change
  * is reported once.
  */
-public final class ComparedObjects extends IdentityTable {
+final class ComparedObjects extends IdentityTable {
     private static final int MAX_SMALL_OBJECTS = 64;
     private static final int MAX_SMALL_BYTES = 1 << 13;
 
@@ -32,7 +32,7 @@ public final class ComparedObjects extends IdentityTable {
      * Returns whether an object must be compared to detect its changes. Tracked collections are never compared, not
      * even those without a mark, which come from an earlier runtime.
      */
-    public static boolean isCompared(Object object) {
+    static boolean isCompared(Object object) {
         return !(object instanceof TrackedCollection) && Serializers.of(object).changes();
     }
 
@@ -45,7 +45,7 @@ public final class ComparedObjects extends IdentityTable {
     }
 
     /** Reports the objects that have changed or cannot be saved, except those that are known to have changed. */
-    public void compare(TrialEncoding trial, Predicate<Object> known, Consumer<Object> changed) {
+    void compare(TrialEncoding trial, Predicate<Object> known, Consumer<Object> changed) {
         comparedBytes = 0;
         for (int i = 0; i < places(); i++) {
             Object object = at(i);
@@ -59,7 +59,7 @@ public final class ComparedObjects extends IdentityTable {
     }
 
     /** Reports the objects that have changed. One that cannot be saved counts as unchanged. */
-    public void compareBeforeCall(TrialEncoding trial, Consumer<Object> changed) {
+    void compareBeforeCall(TrialEncoding trial, Consumer<Object> changed) {
         comparedBytes = 0;
         compareRange(trial, 0, places(), any -> false, changed);
     }
@@ -68,7 +68,7 @@ public final class ComparedObjects extends IdentityTable {
      * Reports the changed objects in a range of places, except those that cannot be saved. Returns the number of places
      * below the range, where a caller that works downwards continues.
      */
-    public int compareRange(
+    int compareRange(
             TrialEncoding trial, int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
         for (int i = from; i < Math.min(to, places()); i++) {
             Object object = at(i);
@@ -83,7 +83,7 @@ public final class ComparedObjects extends IdentityTable {
     }
 
     /** Invalidates the fingerprint of an array. Returns false if the array is unknown. */
-    public boolean outdate(Object array) {
+    boolean outdate(Object array) {
         int place = places() == 0 ? -1 : place(array);
         if (place >= 0) {
             fingerprint(place, OUTDATED);
@@ -92,7 +92,7 @@ public final class ComparedObjects extends IdentityTable {
     }
 
     /** Reports the {@linkplain #outdate outdated} arrays, and renews their fingerprints. */
-    public void takeOutdated(TrialEncoding trial, Consumer<Object> to) {
+    void takeOutdated(TrialEncoding trial, Consumer<Object> to) {
         for (int i = 0; i < places(); i++) {
             Object array = fingerprint(i) == OUTDATED ? at(i) : null;
             if (array != null && !renewAndMatch(trial, i, array)) {
@@ -102,7 +102,7 @@ public final class ComparedObjects extends IdentityTable {
     }
 
     /** Takes the first fingerprint of the objects that have none yet. */
-    public void fingerprintNew(TrialEncoding trial) {
+    void fingerprintNew(TrialEncoding trial) {
         for (int i = 0; i < places(); i++) {
             Object object = fingerprint(i) == NO_FINGERPRINT ? at(i) : null;
             if (object != null && isCompared(object)) {
@@ -112,7 +112,7 @@ public final class ComparedObjects extends IdentityTable {
     }
 
     /** Returns whether an object has changed; false if it is unknown, and {@code otherwise} if it cannot be saved. */
-    public boolean isChanged(TrialEncoding trial, Object object, boolean otherwise) {
+    boolean isChanged(TrialEncoding trial, Object object, boolean otherwise) {
         int place = places() == 0 ? -1 : place(object);
         if (place < 0) {
             return false;
@@ -122,7 +122,7 @@ public final class ComparedObjects extends IdentityTable {
     }
 
     /** Returns whether the objects are few and small enough to compare them on every call. */
-    public boolean isSmall() {
+    boolean isSmall() {
         return places() <= MAX_SMALL_OBJECTS && comparedBytes <= MAX_SMALL_BYTES;
     }
 

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * ends with {@link #logged} or {@link #discard}, and {@link #restart} prepares this writer for the next one. An
  * encoding for a file is confirmed by {@link EditHistories#fileWritten}.
  */
-public final class EditWriter {
+final class EditWriter {
     /** The encoded size below which a collection is always written whole, since an edit would hardly be smaller. */
     private static final int MIN_COLLECTION_BYTES = 64;
 
@@ -80,7 +80,7 @@ public final class EditWriter {
     private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
 
     /** @param forFile whether the encoding is for a checkpoint file, rather than for the journal */
-    public EditWriter(
+    EditWriter(
             EditHistories histories, RecordOutput output, StateWriter to, InstanceLock lock, boolean forFile) {
         this.histories = histories;
         this.output = output;
@@ -94,7 +94,7 @@ public final class EditWriter {
         }
     }
 
-    public static boolean supports(Serializer serializer) {
+    static boolean supports(Serializer serializer) {
         return serializer instanceof SaveableSerializer
                 || serializer instanceof ElementsSerializer
                 || serializer instanceof EntriesSerializer
@@ -103,17 +103,17 @@ public final class EditWriter {
     }
 
     /** Returns whether this encoding has all changes of an object already. */
-    public boolean hasWritten(long number) {
+    boolean hasWritten(long number) {
         History history = writtenHistories.isEmpty() ? null : histories.get(number);
         return history != null && history.encoding == encodingId;
     }
 
     /** Returns the objects that were not written whole, each with its body if that was encoded for a comparison. */
-    public Map<Object, byte @Nullable []> edited() {
+    Map<Object, byte @Nullable []> edited() {
         return edited;
     }
 
-    public void restart() {
+    void restart() {
         encodingId = histories.nextEncoding();
         writtenHistories.clear();
         if (!edited.isEmpty()) {
@@ -122,14 +122,14 @@ public final class EditWriter {
     }
 
     /** Notes that this encoding is committed to the journal. */
-    public void logged() {
+    void logged() {
         for (int i = 0; i < writtenHistories.size(); i++) {
             writtenHistories.get(i).logged();
         }
     }
 
     /** Discards the edits of this encoding, so that later encodings do not repeat them. */
-    public void discard() {
+    void discard() {
         writtenHistories.forEach(each -> histories.forget(each.number));
     }
 
@@ -138,7 +138,7 @@ public final class EditWriter {
      *
      * @param isSaved whether the readers of this encoding already have a revision of the object
      */
-    public void write(Object object, long number, Serializer serializer, boolean isSaved) {
+    void write(Object object, long number, Serializer serializer, boolean isSaved) {
         // An unsaved object can have a history only in a full encoding, which has set all histories aside.
         History before = isSaved ? histories.get(number) : histories.getSetAside(number);
         History after = null;
@@ -164,7 +164,7 @@ public final class EditWriter {
      * That is always so for a checkpoint file, since the comparison finds the writes that no barrier has seen. The
      * history may already have the edit then, which is harmless, since the comparison continues from it.
      */
-    public boolean writeElements(Object array, long number, Collection<?> indexes) {
+    boolean writeElements(Object array, long number, Collection<?> indexes) {
         if (forFile || !(histories.get(number) instanceof EditHistory history)) {
             return false;
         }

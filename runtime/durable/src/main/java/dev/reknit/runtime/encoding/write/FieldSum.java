@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Sums the hashes of the fields that a woven object would save, for {@link WrittenHash}. It poses as the writer
  * of the object's generated save methods, which read fields several times as fast as reflection.
  */
-public final class FieldSum extends StateWriter {
+final class FieldSum extends StateWriter {
     private static final @Nullable Object[] NONE = {};
 
     private final WrittenHash hasher;
@@ -28,13 +28,13 @@ public final class FieldSum extends StateWriter {
     private int oldFrom;
     private int oldTo;
 
-    public FieldSum(WrittenHash hasher, ObjectTable table) {
+    FieldSum(WrittenHash hasher, ObjectTable table) {
         super(table.classes(), table);
         this.hasher = hasher;
     }
 
     /** Returns the sum over all fields of an object, following references for {@code howDeep} levels. */
-    public long ofAll(Saveable object, int howDeep) {
+    long ofAll(Saveable object, int howDeep) {
         if (busy) {
             FieldSum next = inner;
             if (next == null) {
@@ -57,7 +57,7 @@ public final class FieldSum extends StateWriter {
      * Returns the sum over the non-final fields. The range of {@code old} has their references before the call. It is
      * called only for an object in the undo log, never within another sum.
      */
-    public long ofChanging(Saveable object, int howDeep, @Nullable Object[] old, int first, int end) {
+    long ofChanging(Saveable object, int howDeep, @Nullable Object[] old, int first, int end) {
         begin(howDeep);
         if (first < end) {
             oldValues = old;

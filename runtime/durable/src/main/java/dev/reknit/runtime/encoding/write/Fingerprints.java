@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Maps {@linkplain dev.reknit.runtime.encoding object numbers} to <i>fingerprints</i>, the hashes of the objects' saved
  * contents. Pages are allocated on demand, and released when they become empty. Not thread-safe.
  */
-public final class Fingerprints {
+final class Fingerprints {
     private static final int PAGE_BITS = 6;
     private static final int PAGE = 1 << PAGE_BITS;
     private static final int NONE = 0;
@@ -17,20 +17,20 @@ public final class Fingerprints {
     private long count;
 
     /** Returns the number of objects that have a fingerprint. */
-    public long count() {
+    long count() {
         return count;
     }
 
-    public boolean has(long number) {
+    boolean has(long number) {
         return page(number)[indexInPage(number)] != NONE;
     }
 
     /** Returns whether an object has the given fingerprint. */
-    public boolean is(long number, long fingerprint) {
+    boolean is(long number, long fingerprint) {
         return page(number)[indexInPage(number)] == toNonZeroInt(fingerprint);
     }
 
-    public void put(long number, long fingerprint) {
+    void put(long number, long fingerprint) {
         int at = Math.toIntExact(number >>> PAGE_BITS);
         if (at >= pages.length) {
             pages = Arrays.copyOf(pages, Math.max(at + 1, pages.length * 2));
@@ -44,7 +44,7 @@ public final class Fingerprints {
         page[indexInPage(number)] = toNonZeroInt(fingerprint);
     }
 
-    public void remove(long number) {
+    void remove(long number) {
         if (has(number)) {
             int[] page = page(number);
             page[indexInPage(number)] = NONE;

@@ -15,7 +15,7 @@ import java.util.Arrays;
  * The properties of a class that {@link WrittenHash} needs. They are cached, because checking an object against several
  * interfaces takes longer than reading its fields.
  */
-public final class HashedClass {
+final class HashedClass {
     private static final ClassValue<HashedClass> OF = new ClassCache<>() {
         @Override
         protected HashedClass computeValue(Class<?> type) {
@@ -25,12 +25,12 @@ public final class HashedClass {
 
     private final Class<?> type;
 
-    public final boolean isWoven;
-    public final boolean isMarked;
-    public final boolean hasLock;
+    final boolean isWoven;
+    final boolean isMarked;
+    final boolean hasLock;
 
     /** The saved fields of a record. Empty for other classes, and for records in closed packages. */
-    public final Field[] components;
+    final Field[] components;
 
     private HashedClass(Class<?> type) {
         this.type = type;
@@ -40,11 +40,11 @@ public final class HashedClass {
         components = type.isRecord() ? components(type) : new Field[0];
     }
 
-    public static HashedClass of(Object object) {
+    static HashedClass of(Object object) {
         return OF.get(object.getClass());
     }
 
-    public boolean isOf(Object object) {
+    boolean isOf(Object object) {
         return object.getClass() == type;
     }
 

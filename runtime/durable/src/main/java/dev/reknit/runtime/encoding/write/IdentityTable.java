@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Objects are stored in insertion order, with a separate index by identity hash. They are held strongly until
  * {@link #weaken} is called: creating weak references takes time, so that is done when no call is waiting.
  */
-public class IdentityTable {
+class IdentityTable {
     private static final int MIN_BITS = 4;
 
     // Shared initial arrays. Most states have no untracked part, so real arrays are allocated only for the first entry.
@@ -54,13 +54,13 @@ public class IdentityTable {
     }
 
     /** Returns the number of an object, or 0 if it has none. */
-    public long find(Object object) {
+    long find(Object object) {
         int place = count == 0 ? -1 : place(object);
         return place < 0 ? 0 : numbers[place];
     }
 
     /** Returns the position of an object, or -1 if it is absent. */
-    public int place(Object object) {
+    int place(Object object) {
         int hash = hash(object);
         for (int at = hash >>> shift; index[at] != 0; at = at + 1 & index.length - 1) {
             if ((int) (index[at] >>> Integer.SIZE) == hash) {
@@ -79,7 +79,7 @@ public class IdentityTable {
     }
 
     /** Assigns a number to an object that has none. */
-    public void put(Object object, long number) {
+    void put(Object object, long number) {
         if (count == objects.length) {
             ensureCapacity();
         }
@@ -108,22 +108,22 @@ public class IdentityTable {
     }
 
     /** Returns the number of positions, including those of collected objects. */
-    public int places() {
+    int places() {
         return count;
     }
 
     /** Returns the object at a position, or null if it was collected. */
-    public @Nullable Object at(int place) {
+    @Nullable Object at(int place) {
         Object there = objects[place];
         return there instanceof Known known ? known.get() : there;
     }
 
     /** Returns the fingerprint of the object at a position, or 0 if it has none. */
-    public long fingerprint(int place) {
+    long fingerprint(int place) {
         return fingerprints[place];
     }
 
-    public void fingerprint(int place, long now) {
+    void fingerprint(int place, long now) {
         fingerprints[place] = now;
     }
 
@@ -179,7 +179,7 @@ public class IdentityTable {
      *
      * @return whether strong references remain
      */
-    public boolean weaken(int max) {
+    boolean weaken(int max) {
         int end = (int) Math.min(count, (long) weakCount + max);
         while (weakCount < end) {
             objects[weakCount] = new Known(objects[weakCount]);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It also decides which graphs track an object that is in several: {@link #shareUnmarkedWithin} and {@link
  * #takeOverReachable} walk the objects for that, and need the graph's lock.
  */
-public final class TableChangeTracker extends ChangeTracker {
-    public final ObjectTable.Listener listener;
+final class TableChangeTracker extends ChangeTracker {
+    final ObjectTable.Listener listener;
 
     /**
      * The concurrent maps whose key set was handed out. Writes through it bypass the barriers, so {@link KeyCount}
@@ -30,7 +30,7 @@ public final class TableChangeTracker extends ChangeTracker {
      */
     private volatile @Nullable Map<Object, Boolean> withExposedKeySet;
 
-    public TableChangeTracker(ObjectTable.Listener listener) {
+    TableChangeTracker(ObjectTable.Listener listener) {
         this.listener = listener;
     }
 
@@ -69,12 +69,12 @@ public final class TableChangeTracker extends ChangeTracker {
         withExposedKeySet.put(map, true);
     }
 
-    public boolean hasExposedKeySets() {
+    boolean hasExposedKeySets() {
         return withExposedKeySet != null;
     }
 
     /** Passes the maps whose {@link KeyCount} shows a change to a consumer. */
-    public void compareKeyCounts(Consumer<Object> changed) {
+    void compareKeyCounts(Consumer<Object> changed) {
         Map<Object, Boolean> maps = withExposedKeySet;
         if (maps != null) {
             maps.keySet().stream().filter(KeyCount::takeChanged).forEach(changed);
@@ -85,7 +85,7 @@ public final class TableChangeTracker extends ChangeTracker {
      * Shares the unmarked objects that a shared holder leads to, such as arrays and dates, with the holder's keepers.
      * Unlike the notifications, this requires the graph's lock, since it uses the table's scratch encoder.
      */
-    public void shareUnmarkedWithin(Object holder, ObjectTable table) {
+    void shareUnmarkedWithin(Object holder, ObjectTable table) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
         Deque<Object> toVisit = new ArrayDeque<>(List.of(holder));
         while (!toVisit.isEmpty()) {
@@ -103,7 +103,7 @@ public final class TableChangeTracker extends ChangeTracker {
     }
 
     /** Walks until it has found all parts, and takes over those that it finds; see {@link ObjectTable#search}. */
-    public void takeOverReachable(GraphWalk walk, Set<Object> parts, Consumer<Object> reached) {
+    void takeOverReachable(GraphWalk walk, Set<Object> parts, Consumer<Object> reached) {
         while (!walk.isDone() && !parts.isEmpty()) {
             Object next = walk.next();
             if (parts.remove(next)) {

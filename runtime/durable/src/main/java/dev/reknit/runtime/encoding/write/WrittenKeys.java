@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A mutable key, such as an entity, arrives as a {@link ChangedKey}. If its hash code or order has changed since
  * its insertion, the lookup misses it although the collection holds it. The collection is then written whole.
  */
-public final class WrittenKeys {
+final class WrittenKeys {
     private static final Object ABSENT = new Object();
 
     private static final @Nullable Object[] NONE = {};
@@ -44,7 +44,7 @@ public final class WrittenKeys {
     /** The held key for each logged one. To save an array, this is {@link #keys} itself if they have the same bytes. */
     private @Nullable Object[] heldKeys = NONE;
 
-    public Object collection() {
+    Object collection() {
         return collection;
     }
 
@@ -55,7 +55,7 @@ public final class WrittenKeys {
      * @param tokens the keys, as returned by {@link Keys#token}
      * @param allowsStoredKeys whether the readers support {@link EditEntries#STORED_KEYS}
      */
-    public boolean lookUp(Object collection, Collection<?> tokens, boolean allowsStoredKeys) {
+    boolean lookUp(Object collection, Collection<?> tokens, boolean allowsStoredKeys) {
         this.collection = collection;
         if (keys.length != tokens.size()) {
             keys = new @Nullable Object[tokens.size()];
@@ -132,7 +132,7 @@ public final class WrittenKeys {
      * Writes the entries. Removals come first, so that a reader's hash table does not grow in between, which would
      * change its iteration order.
      */
-    public void write(StateWriter to, TrialEncoding trial) {
+    void write(StateWriter to, TrialEncoding trial) {
         boolean byBytes = heldKeys == keys;
         if (!byBytes) {
             to.putByte(EditEntries.STORED_KEYS);
@@ -182,7 +182,7 @@ public final class WrittenKeys {
     /**
      * Passes each key whose value has changed since the lookup to a consumer, and then releases all keys and values.
      */
-    public void compare(BiConsumer<Object, @Nullable Object> changed) {
+    void compare(BiConsumer<Object, @Nullable Object> changed) {
         for (int i = 0; i < keys.length; i++) {
             if (isChanged(i)) {
                 changed.accept(collection, heldKeys[i]);
