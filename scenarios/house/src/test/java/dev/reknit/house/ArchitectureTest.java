@@ -1,6 +1,5 @@
 package dev.reknit.house;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -61,13 +59,13 @@ class ArchitectureTest {
 
     private static final String RUNTIME = "dev.reknit.runtime.";
     /** Matches the packages of the runtime that count as one with their subpackages. */
-    private static final String WITH_SUBPACKAGES = "durable|encoding|journal";
+    private static final String WITH_SUBPACKAGES = "durable|encoding|journal|state";
 
     private static final String STATE = RUNTIME + "state";
 
     private static final String DURABLE = RUNTIME + "durable";
 
-    /** From the bottom to the top. The optional features share a layer; the root, "", has the API and the gates. */
+    /** From the bottom to the top. The optional features share a layer. */
     private static final List<String> DURABLE_LAYERS = List.of(
             "pack",
             "format",
@@ -79,76 +77,29 @@ class ArchitectureTest {
             "lifecycle",
             "backup commands compaction monitor outbox replica restore shared",
             "registry",
-            "",
             "check");
 
     private static final String ENCODING = RUNTIME + "encoding";
 
     /** From the bottom to the top. */
     private static final List<String> ENCODING_LAYERS =
-            List.of("stored", "serializer", "jdk", "types", "write", "read", "compare", "bytebuddy");
+            List.of("stored", "serializer jdk types", "write", "read", "compare", "bytebuddy");
 
     private static final String WORKFLOW = "dev.reknit.workflow.internal";
 
-    /** From the bottom to the top. The root, "", has the entry points and the folder store. */
+    /** From the bottom to the top. */
     private static final List<String> WORKFLOW_LAYERS =
-            List.of("store", "values", "history", "operator", "execution", "engine", "testing", "");
+            List.of("store", "values", "history", "operator", "execution", "engine", "testing");
 
-    /** Package-private classes that keep their names because stored data contains them. */
-    private static final Map<String, String> STORED_ELSEWHERE = releasedIn(
-                    WORKFLOW, "store: StepUnit", "values: Misuse SerializedFailure")
-            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    /** The only packages that may use each other, by the name of their component. */
+    private static final Map<String, String> COMPONENTS = Map.of(
+            "rollback", STATE + "([.](codecs|copy|threads|verify))?",
+            "serializers", ENCODING + "[.](jdk|serializer|types)");
 
-    /** Values contain other values, so these two packages call back into three classes of a higher layer. */
-    private static final DescribedPredicate<JavaClass> SERIALIZERS =
-            resideInAnyPackage(ENCODING + ".serializer", ENCODING + ".jdk");
-
-    private static final DescribedPredicate<JavaClass> CALLED_BACK = HasName.Predicates.nameMatching(
-                    ENCODING + ".(StateWriter|StateReader|ConstructorValues)")
+    /** Classes that all layers of workflows use, and that cannot move below them, since their names are stored. */
+    private static final DescribedPredicate<JavaClass> STORED_NAMES = HasName.Predicates.nameMatching(
+                    WORKFLOW + "[.](FencedException|Misuse|SerializedFailure|StoredRecord|StoredRun)([$].*)?")
             .forSubtype();
-
-    private static final String ACYCLIC =
-            "dev[.]reknit[.](runtime[.](atomic|durable|encoding|journal)|cli|cluster|jdbc)[.].*";
-
-    /** Classes outside the subpackage of their layer. Each counts as a class of that subpackage. */
-    private static final Map<String, String> RELEASED_ELSEWHERE = Stream.of(
-                    releasedIn(
-                            DURABLE,
-                            "pack: Identity CheckpointHeader",
-                            "history: StoreBackups$Moment",
-                            "context: CheckpointStatus$Written",
-                            "lifecycle: ReadGate",
-                            "backup: Backups BackupSchedule BackupTarget StoreBackups StoreRestore",
-                            "backup: DurableCopyAudit LostObjects",
-                            "monitor: CheckpointStatus StoreMXBean",
-                            "outbox: Outbox Delivery Delivered",
-                            "replica: ReplicaEvent",
-                            "restore: RestorePoint RestorePoints$Restored"),
-                    releasedIn(
-                            RUNTIME + "journal",
-                            "records: CommitRecord Declaration LoggedPart RecordType Region TransactionRecord",
-                            "records: JournaledMethod JournaledMethods",
-                            "commands: Journal JournalGate JournalOwner EffectLogging Identities OrderedCalls",
-                            "commands: NewCollectors Recorded SameInputs WorkflowBody"),
-                    releasedIn(
-                            ENCODING,
-                            "stored: GraphMerge RecordSink StateReadException",
-                            "types: ClassTable ConstructorValues LaterClasses ParameterTypes Saveable Settling",
-                            "types: StateCodec StateOwner StateOwners StateReader StateTypes StateWriter",
-                            "write: Audit CallEncoding Elements GraphEncoding Keys ObjectTable EncodingVerifier WrittenHash",
-                            "read: CallDecoding CallShape FieldNotes GraphDecoding ValueCopier",
-                            "compare: StateChanges StateHash StateImage StateNode StateTree"),
-                    releasedIn(
-                            WORKFLOW,
-                            "store: RunStore RunStoreLocator RunStoreProvider StoredRun StoredRecord FencedException",
-                            "store: Hooks WorkflowCode RunReader$Query RunReader$Run RunReader$Summary",
-                            "store: RunReader$Activity",
-                            "values: StoredRecord$StoredClasses",
-                            "operator: Operations RunReader WorkflowsMXBean",
-                            "engine: Registration"),
-                    releasedIn("dev.reknit.cluster", "internal.protocol: ClusterCode ClusterEvent"))
-            .flatMap(Function.identity())
-            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private static final String ERROR_PRONE = "com.google.errorprone.annotations.concurrent";
     private static final String[] JDK_AND_NULLNESS = {"java..", "org.jspecify.annotations", ERROR_PRONE};
@@ -414,60 +365,15 @@ class ArchitectureTest {
                         "view"));
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
         arrows.put("jmx", Set.of("", "config", "event", "metrics", "reliability", "time", "view"));
-        arrows.put("state.wrappers", Set.of());
-        arrows.put("state.fields", Set.of("", "config"));
-        arrows.put("state.reserve", Set.of());
-        arrows.put("state.locks", Set.of("", "event", "state", "time"));
-        arrows.put("state.changes", Set.of("", "event", "state"));
-        arrows.put("state.codecs", Set.of("", "state", "state.fields", "state.wrappers"));
-        arrows.put("state.copy", Set.of("", "event", "state", "state.codecs", "state.fields", "state.wrappers"));
-        arrows.put("state.verify", Set.of("", "event", "state", "state.codecs", "state.fields"));
-        arrows.put("state.keys", Set.of("state", "state.codecs", "state.copy", "state.fields"));
-        arrows.put("state.touches", Set.of("state", "state.changes", "state.codecs", "state.fields", "state.wrappers"));
-        arrows.put(
-                "state.threads",
-                Set.of(
-                        "",
-                        "state",
-                        "state.codecs",
-                        "state.copy",
-                        "state.fields",
-                        "state.keys",
-                        "state.locks",
-                        "state.touches",
-                        "state.wrappers"));
-        arrows.put(
-                "state.births",
-                Set.of("state", "state.codecs", "state.fields", "state.threads", "state.touches", "state.wrappers"));
-        arrows.put(
-                "state",
-                Set.of(
-                        "",
-                        "event",
-                        "state.births",
-                        "state.changes",
-                        "state.codecs",
-                        "state.copy",
-                        "state.fields",
-                        "state.keys",
-                        "state.locks",
-                        "state.reserve",
-                        "state.threads",
-                        "state.touches",
-                        "state.verify",
-                        "state.wrappers",
-                        "time"));
-        arrows.put("state.collections", Set.of("state", "state.keys", "state.wrappers"));
-        arrows.put("state.marked.bytebuddy", Set.of("state"));
-        arrows.put("state.tracked.bytebuddy", Set.of("state"));
+        arrows.put("state", Set.of("", "config", "event", "time"));
         arrows.put("store.lifecycle", Set.of(""));
         arrows.put("store", Set.of("", "config", "event", "lock", "store.lifecycle", "time"));
         arrows.put("store.internal", Set.of("", "event", "store"));
         arrows.put("backup", Set.of("", "event", "store", "store.internal", "time"));
-        arrows.put("encoding", Set.of("", "event", "state", "state.collections", "state.fields", "state.keys"));
+        arrows.put("encoding", Set.of("", "event", "state"));
         arrows.put("quorum", Set.of("", "config", "event", "lock", "metrics", "store", "time"));
         arrows.put("shipping", Set.of("", "event", "lock", "metrics", "quorum", "store", "store.internal", "time"));
-        arrows.put("journal", Set.of("", "encoding", "state", "state.collections", "store"));
+        arrows.put("journal", Set.of("", "encoding", "state", "store"));
         arrows.put("atomic", Set.of("", "event", "metrics", "state", "store", "time", "view"));
         arrows.put(
                 "durable",
@@ -485,8 +391,6 @@ class ArchitectureTest {
                         "reliability",
                         "shipping",
                         "state",
-                        "state.collections",
-                        "state.fields",
                         "store",
                         "store.internal",
                         "store.lifecycle",
@@ -519,37 +423,42 @@ class ArchitectureTest {
                 .check(HOUSE));
     }
 
+    /** A package with API types has both entry points and the values that the packages below them return. */
     @Test
-    void packagesOfTheDurableCoreAndItsClients_haveNoCycles() {
+    void packagesWithoutApiTypes_haveNoCycle() {
+        Set<String> withApi = ApiBoundary.TYPES.tiers().keySet().stream()
+                .map(each -> each.substring(0, each.lastIndexOf('.')))
+                .collect(Collectors.toSet());
         slices().assignedFrom(new SliceAssignment() {
                     @Override
                     public SliceIdentifier getIdentifierOf(JavaClass type) {
-                        return type.getName().matches(ACYCLIC)
-                                ? SliceIdentifier.of(placeOf(type))
+                        String name = type.getPackageName();
+                        return name.startsWith("dev.reknit.") && !withApi.contains(name)
+                                ? SliceIdentifier.of(componentOf(name))
                                 : SliceIdentifier.ignore();
                     }
 
                     @Override
                     public String getDescription() {
-                        return "single packages";
+                        return "packages without API types";
                     }
                 })
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(SERIALIZERS, CALLED_BACK)
+                .ignoreDependency(DescribedPredicate.alwaysTrue(), STORED_NAMES)
                 .check(HOUSE);
+    }
+
+    private static String componentOf(String packageName) {
+        return COMPONENTS.keySet().stream()
+                .filter(each -> packageName.matches(COMPONENTS.get(each)))
+                .findAny()
+                .orElse(packageName);
     }
 
     @Test
     void subpackagesOfRollback_haveNoCycles() {
         slices().matching(STATE + ".(*)..").should().beFreeOfCycles().check(HOUSE);
-    }
-
-    @Test
-    void rootPackageOfRollback_hasAtMostSeventyFiles() {
-        assertThat(HOUSE.getPackage(STATE).getClasses())
-                .filteredOn(each -> each.isTopLevelClass() && !each.isArray())
-                .hasSizeBetween(1, 70);
     }
 
     /** The two classes with barriers belong to the separation, and the lock of an object holds its history. */
@@ -612,54 +521,33 @@ class ArchitectureTest {
         Map<String, Integer> layers = new TreeMap<>();
         for (int i = 0; i < bottomFirst.size(); i++) {
             for (String each : bottomFirst.get(i).split(" ", -1)) {
-                layers.put(each.isEmpty() ? root : root + "." + each, i);
+                layers.put(root + "." + each, i);
             }
         }
         List<JavaClass> core = HOUSE.stream()
-                .filter(each -> each.getName().startsWith(root + "."))
-                .filter(each -> !each.getSimpleName().equals("package-info"))
+                .filter(each -> each.getPackageName().startsWith(root + "."))
                 .toList();
-        assertThat(core.stream().map(ArchitectureTest::placeOf).distinct())
+        assertThat(core.stream().map(JavaClass::getPackageName).distinct())
                 .containsExactlyInAnyOrderElementsOf(layers.keySet());
         assertThat(core.stream()
                         .flatMap(each -> each.getDirectDependenciesFromSelf().stream())
-                        .filter(each ->
-                                !(SERIALIZERS.test(each.getOriginClass()) && CALLED_BACK.test(each.getTargetClass())))
-                        .filter(each -> layers.getOrDefault(placeOf(each.getTargetClass()), -1)
-                                > layers.getOrDefault(placeOf(each.getOriginClass()), -1))
+                        .filter(each -> layers.getOrDefault(each.getTargetClass().getPackageName(), -1)
+                                > layers.get(each.getOriginClass().getPackageName()))
                         .map(Dependency::getDescription))
                 .as("references to a higher layer")
                 .isEmpty();
     }
 
-    /** Returns the package that a class belongs to, which is its own unless one of the two maps names another. */
-    private static String placeOf(JavaClass type) {
-        JavaClass element = type.getBaseComponentType();
-        String outermost = element.getName().split("[$]", -1)[0];
-        String otherwise = STORED_ELSEWHERE.getOrDefault(outermost, element.getPackageName());
-        return RELEASED_ELSEWHERE.getOrDefault(
-                element.getName(), RELEASED_ELSEWHERE.getOrDefault(outermost, otherwise));
-    }
-
-    /** Takes rows of the form {@code subpackage: Class Class}. */
-    private static Stream<Map.Entry<String, String>> releasedIn(String parent, String... rows) {
-        return Stream.of(rows)
-                .map(row -> row.split(":? ", -1))
-                .flatMap(words ->
-                        Stream.of(words).skip(1).map(name -> Map.entry(parent + "." + name, parent + "." + words[0])));
-    }
-
-    /** Some classes of command logging are in the package {@code journal}, so the rule names them. */
+    /** Both kinds of logging use three types of {@code journal.commands}. */
     @Test
     void redoPath_doesNotUseCommandLogging() {
         noClasses()
                 .that()
-                .haveNameMatching(
-                        RUNTIME + "(durable.(commit|changes|checkpoint)..*|journal.(ObjectLog|CommitRecord|LogIndex))")
+                .resideInAnyPackage(DURABLE + ".commit", DURABLE + ".changes", DURABLE + ".checkpoint")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(RUNTIME
-                        + "(.*[.]commands[.].*|journal.(Journal|Identities|OrderedCalls|Recorded|Replay.*|SameInputs))")
+                        + "(?!.*[.](EffectLogging|JournalGate|JournalOwner)\\b)(.*[.]commands[.].*|journal[.]Replay.*)")
                 .check(HOUSE);
     }
 
@@ -717,16 +605,6 @@ class ArchitectureTest {
         return Stream.of(names.split("\\|"))
                 .map(each -> "dev.reknit.weaver." + each)
                 .toArray(String[]::new);
-    }
-
-    @Test
-    void packages_haveNoCycles() {
-        slices().matching("dev.reknit.weaver.(*)..").should().beFreeOfCycles().check(HOUSE);
-        slices().matching("dev.reknit.spring.internal.(*)..")
-                .should()
-                .beFreeOfCycles()
-                .check(HOUSE);
-        slices().matching("dev.reknit.agent.(*)..").should().beFreeOfCycles().check(HOUSE);
     }
 
     private static String[] with(String[] some, String... more) {

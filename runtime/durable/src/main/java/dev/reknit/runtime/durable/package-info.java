@@ -1,7 +1,7 @@
 /**
  * Objects that outlive their process: the meaning of {@link dev.reknit.Checkpointed} on a class. This package has the
- * API, the gates, and some classes of its subpackages' layers. The implementation is in layered subpackages, which are
- * not exported. Start reading at {@link dev.reknit.runtime.durable.DurableGate}.
+ * API and the gates. The implementation is in layered subpackages. Start reading at
+ * {@link dev.reknit.runtime.durable.DurableGate}.
  *
  * <h2>Terms</h2>
  *

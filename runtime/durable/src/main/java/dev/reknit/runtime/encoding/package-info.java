@@ -1,29 +1,21 @@
 /**
  * The binary encoding of an object graph. It names fields, can be read without the classes, and tolerates changes to
- * the classes. Start reading at {@link dev.reknit.runtime.encoding.types.StateWriter}. The weaver makes classes implement
- * {@link dev.reknit.runtime.encoding.types.Saveable}, so that they can be written.
+ * the classes. Start reading at {@link dev.reknit.runtime.encoding.types.StateWriter}. The weaver makes classes
+ * implement {@link dev.reknit.runtime.encoding.types.Saveable}, so that they can be written.
  *
- * <p>The code is in subpackages, each of which uses only those before it in this list. This package has further
- * classes, each of which belongs to one of the layers:
+ * <p>This package has the SPI, and an exception whose name is stored. The code is in subpackages, each of which uses
+ * only those before it in this list:
  *
  * <ol>
- *   <li>{@code stored}, bytes without classes: {@code GraphMerge}, {@code RecordSink}, {@code StateReadException}.
- *   <li>{@code serializer}, the base class of serializers.
- *   <li>{@code jdk}, the serializers of JDK types.
- *   <li>{@code types}, all other serializers, and their lookup: {@code StateWriter}, {@code StateReader},
- *       {@code StateTypes}, {@code ClassTable}, {@code Saveable}, {@code StateCodec}, {@code StateOwner},
- *       {@code StateOwners}, {@code ConstructorValues}, {@code LaterClasses}, {@code ParameterTypes}, {@code AfterRecoveryStep}.
- *   <li>{@code write}: {@code GraphEncoding}, {@code CallEncoding}, {@code ObjectTable}, {@code Keys},
- *       {@code Elements}, {@code EncodingVerifier}, {@code ReflectiveWriteScan}, {@code WrittenHash}.
- *   <li>{@code read}: {@code GraphDecoding}, {@code CallDecoding}, {@code CallShape}, {@code FieldNotes},
- *       {@code ValueCopier}.
- *   <li>{@code compare}: {@code StateTree}, {@code StateNode}, {@code StateChanges}, {@code StateHash},
- *       {@code StateImage}.
+ *   <li>{@code stored} reads and merges bytes without classes.
+ *   <li>{@code serializer} has the base class of serializers, {@code jdk} those of JDK types, and {@code types} all
+ *       others and their lookup. The three are one component, because values contain other values.
+ *   <li>{@code write} encodes graphs and calls.
+ *   <li>{@code read} decodes them.
+ *   <li>{@code compare} hashes and compares states.
  * </ol>
  *
- * <p>Values contain other values, so {@code serializer} and {@code jdk} call back into {@code StateWriter},
- * {@code StateReader} and {@code ConstructorValues}. The subpackage {@code bytebuddy} has only an interface for woven
- * classes.
+ * <p>The subpackage {@code bytebuddy} has only an interface for woven classes.
  *
  * <h2>Terms</h2>
  *

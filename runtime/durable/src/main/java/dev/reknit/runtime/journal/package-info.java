@@ -1,6 +1,9 @@
 /**
- * The gates and journal records of {@link dev.reknit.Journaled} methods, whose calls are durable when they return.
- * Start reading at {@link dev.reknit.runtime.journal.commands.JournalGate}, the constant of such a method.
+ * The journal of each durable object, and the index of a store's journal. Start reading at
+ * {@link dev.reknit.runtime.journal.ObjectLog}.
+ *
+ * <p>The subpackage {@code records}, below this one, has the formats of the records. The subpackage {@code commands},
+ * above it, has the gate of {@link dev.reknit.Journaled} methods, and command logging.
  */
 @NullMarked
 package dev.reknit.runtime.journal;

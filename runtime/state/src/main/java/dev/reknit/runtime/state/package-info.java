@@ -33,16 +33,24 @@
  *
  * <h2>Packages</h2>
  *
- * <p>This package decides when a scope opens, what it logs or copies, and in which order a rollback undoes that. It
- * also has the central types of all subjects. So it uses the following subpackages, and they
- * use it; among themselves, they have no cycle.
+ * <p>This package decides when a scope opens, what it logs or copies, and in which order a rollback undoes that. It is
+ * one component with four subpackages, which it uses and which use it:
  *
  * <ul>
- *   <li>Exact mechanisms: {@code codecs} and {@code copy} for untracked objects, {@code keys} for mutable keys,
- *       {@code locks}, and {@code reserve} for heap and stack.
- *   <li>For durable objects: {@code touches} for changes without barriers, and {@code changes} for their owners.
- *   <li>Inferences: {@code threads} for the writes of other threads, and {@code births} for new objects.
- *   <li>The independent check of all these: {@code verify}.
+ *   <li>{@code codecs} and {@code copy} save and restore untracked objects.
+ *   <li>{@code threads} separates the writes of other threads from those of the call.
+ *   <li>{@code verify} checks a rollback independently.
+ * </ul>
+ *
+ * <p>The subjects of this package begin at these classes:
+ *
+ * <ul>
+ *   <li>{@code LockWait} decides whether a call that finds the lock of an object held waits, overtakes the holder, or
+ *       fails with a deadlock.
+ *   <li>{@code TableLog} logs the mutable keys of tracked maps and sets, and decides when a whole table is copied.
+ *   <li>{@code NewObjects} and {@code CarriedObjects} find the objects that a rollback must spare.
+ *   <li>{@code PartWalk} decides which parts code without barriers can reach through an argument or a receiver.
+ *   <li>{@code PartOwners} decides which durable objects must learn of a change, where the part's mark cannot say that.
  * </ul>
  */
 @NullMarked
