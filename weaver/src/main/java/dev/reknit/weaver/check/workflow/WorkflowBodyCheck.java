@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.workflow;
 
+import dev.reknit.Backoff;
 import dev.reknit.Retry;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.MemberAccesses.Access;
@@ -93,10 +94,13 @@ final class WorkflowBodyCheck {
             return false;
         }
         double delay = retry.number("delay");
-        if (!retry.constant("backoff").equals("FIXED")) {
-            // Fibonacci delays grow by about the golden ratio.
-            double factor =
-                    retry.constant("backoff").equals("EXPONENTIAL") ? retry.real("factor") : (1 + Math.sqrt(5)) / 2;
+        Backoff backoff = Backoff.valueOf(retry.constant("backoff"));
+        if (backoff != Backoff.FIXED) {
+            double factor = switch (backoff) {
+                case FIXED -> 1;
+                case EXPONENTIAL -> retry.real("factor");
+                case FIBONACCI -> (1 + Math.sqrt(5)) / 2; // These delays grow by about the golden ratio.
+            };
             long retries = retry.number("maxRetries") < 0 ? Integer.MAX_VALUE : retry.number("maxRetries");
             delay = Math.min(retry.number("maxDelay"), delay * Math.pow(factor, retries - 1));
         }
