@@ -56,7 +56,7 @@ module dev.reknit.policies {
     uses dev.reknit.runtime.context.ContextCarrier;
     uses dev.reknit.runtime.lock.LeaseStoreProvider;
 
-    // This module's own policies and observers are not declared as services, but listed in code; see Parts.
+    // This module's own policies and observers are not declared as services, but listed in code; see Services.
     provides dev.reknit.runtime.PackageOpener with
             dev.reknit.runtime.PoliciesOpener;
 }

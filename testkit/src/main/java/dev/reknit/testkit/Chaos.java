@@ -15,7 +15,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects failures, delays and hangs into attempts of guarded methods and pools, inside all policies and just before the body.
+ * Injects failures, delays and hangs into attempts of guarded methods and pools, inside all policies and just before
+ * the body.
  *
  * <pre>{@code
  * @Test
@@ -56,8 +57,8 @@ public final class Chaos {
     }
 
     /**
-     * Selects the guarded methods, the guard or the pool field with this name. For an interface, also selects the calls of
-     * that method on the members of its pools.
+     * Selects the guarded methods, the guard or the pool field with this name. For an interface, also selects the calls
+     * of that method on the members of its pools.
      *
      * @throws IllegalArgumentException if the name has parentheses
      */

@@ -26,7 +26,7 @@ record FaultEffect(long delayNanos, boolean hangs, @Nullable Throwable failure) 
         return new FaultEffect(delayNanos, hangs, failure == null ? with : failure);
     }
 
-    /** Returns the invoker of a blocking attempt that suffers this strike. */
+    /** Returns the invoker of a blocking attempt that suffers this effect. */
     Invoker now(Invoker attempt, Environment environment, Hanging hanging, Site site) {
         return (self, arguments) -> {
             if (delayNanos > 0) {
@@ -42,7 +42,7 @@ record FaultEffect(long delayNanos, boolean hangs, @Nullable Throwable failure) 
         };
     }
 
-    /** Returns the invoker of an asynchronous attempt that suffers this strike. */
+    /** Returns the invoker of an asynchronous attempt that suffers this effect. */
     Invoker later(Invoker attempt, Environment environment) {
         return (self, arguments) -> {
             if (delayNanos == 0) {

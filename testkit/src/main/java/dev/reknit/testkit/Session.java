@@ -80,7 +80,9 @@ final class Session {
         return new Session(time, seed);
     }
 
-    /** Stops probes, releases hanging attempts, closes the resources, and restores the thread's previous environment. */
+    /**
+     * Stops probes, releases hanging attempts, closes the resources, and restores the thread's previous environment.
+     */
     void end() {
         time.discardBackgroundTasks();
         chaos.end();

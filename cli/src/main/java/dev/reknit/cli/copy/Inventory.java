@@ -12,8 +12,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
- * Counts the objects, runs and messages of a store, and sums their SHA-256 hashes. The sum depends neither on their order
- * nor on the kind of store, so two stores with equal sums have the same data. Not thread-safe.
+ * Counts the objects, runs and messages of a store, and sums their SHA-256 hashes. The sum depends neither on their
+ * order nor on the kind of store, so two stores with equal sums have the same data. Not thread-safe.
  */
 public final class Inventory implements RunStore.Sink {
     private BigInteger sum = BigInteger.ZERO;

@@ -81,7 +81,10 @@ public record StoreLocation(Location location) {
         return locator() == null ? StoreView.pin(openToRead()) : openToRead();
     }
 
-    /** Like {@link #pin}, but also fixes the files in a database, by a transaction that lasts until the result is closed. */
+    /**
+     * Like {@link #pin}, but also fixes the files in a database, by a transaction that lasts until the result is
+     * closed.
+     */
     public Folder snapshot() {
         FolderLocator locator = locator();
         return locator == null ? pin() : locator.snapshot(text());

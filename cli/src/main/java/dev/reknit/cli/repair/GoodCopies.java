@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies of a store in a repository or at a site, which are found by the store's id, wherever its folder is now. A copy is used only if all its data belongs to the store's {@link History}.
+ * The copies of a store in a repository or at a site, which are found by the store's id, wherever its folder is now. A
+ * copy is used only if all its data belongs to the store's {@link History}.
  */
 public final class GoodCopies implements AutoCloseable {
     /**

@@ -242,8 +242,8 @@ final class ClusterStore implements ReplicatedStore {
     }
 
     /**
-     * Compares the configured member list with the actual membership. The check is deferred until this member has caught
-     * up or has an outage, because a lagging member may not know the current membership yet.
+     * Compares the configured member list with the actual membership. The check is deferred until this member has
+     * caught up or has an outage, because a lagging member may not know the current membership yet.
      */
     private void checkMemberList() {
         if (!memberListChecked

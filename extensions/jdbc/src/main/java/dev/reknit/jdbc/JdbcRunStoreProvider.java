@@ -63,8 +63,8 @@ public final class JdbcRunStoreProvider implements RunStoreProvider, RunStoreLoc
     }
 
     /**
-     * Replaces the index of earlier releases by the one that has the workflow. Claims work with either, so this gives way
-     * to open transactions, and is repeated by the next start.
+     * Replaces the index of earlier releases by the one that has the workflow. Claims work with either, so this gives
+     * way to open transactions, and is repeated by the next start.
      */
     private static void upgradeIndex(Database database) throws IOException {
         String isOld = "select count(to_regclass('reknit_run_active'))";

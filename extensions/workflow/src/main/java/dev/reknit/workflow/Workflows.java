@@ -139,10 +139,10 @@ public final class Workflows {
     }
 
     /**
-     * Returns whether the current run takes a change of its workflow's body, so that one method serves old and new runs.
-     * A run takes the patch when it first reaches this call, unless it may have passed this point under code without
-     * the patch. The answer is recorded, and is the same for each call with that name in the run. In a shared store, a
-     * process whose code lacks the patch leaves such a run to the others.
+     * Returns whether the current run takes a change of its workflow's body, so that one method serves old and new
+     * runs. A run takes the patch when it first reaches this call, unless it may have passed this point under code
+     * without the patch. The answer is recorded, and is the same for each call with that name in the run. In a shared
+     * store, a process whose code lacks the patch leaves such a run to the others.
      *
      * <pre>{@code
      * reserve(order);

@@ -64,8 +64,8 @@ public interface Admission {
      * @param self the object; null in a static method
      * @param key the argument whose parameter is marked as the key; null if none is
      * @return a ticket, which is neither {@link #NOT_ENTERED} nor {@link #LEFT}
-     * @throws Throwable to reject the call, which the enclosing policies see as its outcome; or {@link SlowPathSignal}, to let
-     *     {@link Layer#before} decide
+     * @throws Throwable to reject the call, which the enclosing policies see as its outcome; or {@link SlowPathSignal},
+     *     to let {@link Layer#before} decide
      */
     long enter(@Nullable Object self, @Nullable Object key) throws Throwable;
 

@@ -127,7 +127,9 @@ final class AttemptStages {
         return stage;
     }
 
-    /** Returns a copy of a future if the policies must cancel the copy instead of the original; otherwise the result. */
+    /**
+     * Returns a copy of a future if the policies must cancel the copy instead of the original; otherwise the result.
+     */
     private @Nullable Object copyIfNeeded(@Nullable Object result) {
         UnfinishedWork work = run.unfinishedWork();
         if (!(result instanceof CompletableFuture<?> future) || !needsCopy(future, work)) {

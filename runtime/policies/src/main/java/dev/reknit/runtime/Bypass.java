@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Lets a call enter a woven method without passing its policies, because a {@link MethodGuard} applies them further
  * out. Unlike a direct call of the body, it passes other instrumentation of the method, such as a spy.
  *
- * <p>The caller marks its thread. The gate sends a marked call on the {@link SlowPathSignal}, clears the mark and runs the
- * body, so recursive calls are guarded as usual. Only gates that have a bypass look for the mark.
+ * <p>The caller marks its thread. The gate sends a marked call on the {@linkplain SlowPathSignal slow path}, clears the
+ * mark and runs the body, so recursive calls are guarded as usual. Only gates that have a bypass look for the mark.
  *
  * <p>An unmarked call that {@linkplain ContainerTransactions#lacksTransaction lacks its transaction} takes the same
- * detour, and is handed to the container. Thread-safe.
+ * path, and is handed to the container. Thread-safe.
  */
 final class Bypass {
     private static final ThreadLocal<@Nullable Bypass> MARK = new ThreadLocal<>();

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolved policy chains ({@link PolicyChain}s) of one method in one environment, by receiver class. Each is built on first
+ * The {@link PolicyChain}s of one method in one environment, by receiver class. Each is built on first
  * use. If that fails, the call {@linkplain SetupException throws}, and the next call tries again.
  *
  * <p>After a change of the configuration, {@link #renewed} returns a new cache, which replaces this one. Thread-safe.
@@ -40,13 +40,13 @@ final class ChainCache {
     /** The receiver classes in {@link #byClass}, which cannot list them. */
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
 
-    /** The way of a static method; null until it is built. */
+    /** The policy chain of a static method; null until it is built. */
     private volatile @Nullable PolicyChain ofStatic;
 
-    /** Plans that {@link #renewed} has built in advance; each is removed when its way is created. */
+    /** Plans that {@link #renewed} has built in advance; each is removed when its policy chain is created. */
     private final Map<Class<?>, Plan> preparedPlans = new ConcurrentHashMap<>();
 
-    /** The ways of an instance method. Reading an entry builds it. */
+    /** The policy chains of an instance method. Reading an entry builds it. */
     private final PerClass<PolicyChain> byClass;
 
     private ChainCache(GuardTarget finder, Optional<Guarded> method, Environment environment, int slots) {
@@ -75,13 +75,16 @@ final class ChainCache {
         return new ChainCache(finder, Optional.empty(), environment, slots);
     }
 
-    /** Returns the way for a receiver class, which is null for a static method. Builds the way if it is missing. */
+    /**
+     * Returns the policy chain for a receiver class, which is null for a static method. Builds the chain if it is
+     * missing.
+     */
     PolicyChain of(@Nullable Class<?> type) {
         PolicyChain known = type == null ? ofStatic : byClass.get(type);
         return known != null ? known : buildStatic();
     }
 
-    /** Builds the way of a static method, unless another thread has already done so. */
+    /** Builds the policy chain of a static method, unless another thread has already done so. */
     private synchronized PolicyChain buildStatic() {
         PolicyChain known = ofStatic;
         if (known == null) {
@@ -92,7 +95,7 @@ final class ChainCache {
         return known;
     }
 
-    /** Builds and activates a way. */
+    /** Builds and activates a policy chain. */
     private PolicyChain build(@Nullable Class<?> type) {
         try {
             if (method.isEmpty()) {
@@ -165,7 +168,7 @@ final class ChainCache {
     }
 
     /**
-     * Rebuilds the existing ways from the current configuration. Either all new plans take effect, or none.
+     * Rebuilds the existing policy chains from the current configuration. Either all new plans take effect, or none.
      *
      * @param concerned selects the targets that a change affects
      * @return this cache if none is affected, or if a plan is invalid, which is reported as an event
@@ -188,7 +191,7 @@ final class ChainCache {
                 return this;
             }
         }
-        // All plans are valid, so create their ways, which activates them.
+        // All plans are valid, so create their policy chains, which activates them.
         receivers.forEach(renewed::of);
         environment.configuration().accepted(guarded.site());
         return renewed;
@@ -206,7 +209,7 @@ final class ChainCache {
         return type == null ? ChainCache.class : type;
     }
 
-    /** Returns the receiver classes that have a way; null stands for a static method. */
+    /** Returns the receiver classes that have a policy chain; null stands for a static method. */
     private List<@Nullable Class<?>> receiverClasses() {
         List<@Nullable Class<?>> known = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {

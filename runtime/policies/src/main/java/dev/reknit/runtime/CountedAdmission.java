@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps the outermost admission while successes are counted. A call leaves this admission last, and only if no policy
  * needed its layer, so one increment counts for all policies. If the plan measures durations, a sample of calls is sent
- * on the detour to be timed.
+ * on the slow path to be timed.
  *
  * @param admission the admission of the outermost policy that has one
  * @param sampling null if the plan measures no durations

@@ -40,7 +40,8 @@ final class DeferredResults {
     }
 
     /**
-     * Returns the adapter like {@link #of}, but throws if a method with call policies lacks the artifact for its result.
+     * Returns the adapter like {@link #of}, but throws if a method with call policies lacks the artifact for its
+     * result.
      *
      * @param owner the type whose annotations apply; null for a method of a pool
      */

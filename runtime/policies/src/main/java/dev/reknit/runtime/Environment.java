@@ -47,7 +47,7 @@ public final class Environment {
     // Terms:
     // - A "plan" is the list of policies of one method, built from its annotations and the configuration.
     // - A "part" is a runtime component of which each environment has one instance, such as the registry of stores.
-    // - A "gate" is the interceptor of one method, and a "way" its resolved policy chain for one receiver class.
+    // - A "gate" is the interceptor of one method.
     // - The "stand-in" is a test's environment that replaces the system environment for threads without a binding.
     // - Attempts are "followed" while a listener or tracer needs the start and end of each.
     //
@@ -93,7 +93,7 @@ public final class Environment {
     private final Metrics metrics = new Metrics(/* switched= */ callbacks, /* broken= */ callbacks);
 
     /**
-     * The cached {@code PolicyChain}s (resolved policy chains) of each gate in this environment. Those of the system
+     * The cached policy chains of each gate in this environment. Those of the system
      * environment are held by the gates themselves.
      */
     private final Map<Gate, ChainCache> chains = new ConcurrentHashMap<>();
@@ -247,7 +247,7 @@ public final class Environment {
     /**
      * Binds this environment to the current thread, and makes it the default for all threads without a binding, until
      * the result is closed. This is for tests of servers, whose threads were started before the test. {@linkplain #part
-     * Services} still come from the system environment, which has the stores and locks open.
+     * Parts} still come from the system environment, which has the stores and locks open.
      *
      * @throws IllegalStateException if another environment is already the default in this way
      * @hidden Internal; not part of the API.
@@ -531,7 +531,7 @@ public final class Environment {
         }
     }
 
-    /** Returns the ways of a gate, creating the cache on first use. Not for the system environment. */
+    /** Returns the policy chains of a gate, creating the cache on first use. Not for the system environment. */
     ChainCache chains(Gate gate) {
         return chains.computeIfAbsent(gate, each -> each.chainsIn(this));
     }
@@ -572,7 +572,7 @@ public final class Environment {
         sharedByPlans.forEach(each -> each.state().replanning(isReplaced));
         try {
             if (this == SYSTEM) {
-                // The gates hold the ways of the system environment themselves.
+                // The gates hold the policy chains of the system environment themselves.
                 FastPaths.gates().forEach(each -> each.renew(concerned));
             } else {
                 chains.replaceAll((gate, known) -> known.renewed(concerned));

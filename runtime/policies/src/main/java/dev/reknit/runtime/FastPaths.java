@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Controls when gates may skip looking up the environment and the receiver's {@code PolicyChain}, its resolved policy chain. A
+ * Controls when gates may skip looking up the environment and the receiver's {@code PolicyChain}. A
  * gate caches the result in plain fields, and this class clears those fields whenever the result may be stale. While
  * any thread is bound to an environment, no gate caches anything. Nor does it while {@link SystemTime} is paused after
  * a shutdown, because the lookup of the next call must end the pause.
  *
- * <p>A {@link Gate} is the interceptor of one method. It is <i>quiet</i> if its calls need no way at all unless they
+ * <p>A {@link Gate} is the interceptor of one method. It is <i>quiet</i> if its calls need no chain at all unless they
  * fail. Threads are <i>bound</i> to an environment other than the system's mostly by tests.
  */
 final class FastPaths {
@@ -41,8 +41,8 @@ final class FastPaths {
     }
 
     /**
-     * Lets a gate cache a way of the system environment, unless an environment is bound, or the way no longer counts,
-     * publishes and marks calls as the environment requires.
+     * Lets a gate cache a policy chain of the system environment, unless an environment is bound, or the chain no
+     * longer counts, publishes and marks calls as the environment requires.
      */
     static synchronized void cacheChain(Gate gate, ChainCache source, PolicyChain chain) {
         if (bindings == 0 && chain.isAsWanted() && !SystemTime.isPaused()) {
@@ -57,7 +57,7 @@ final class FastPaths {
         }
     }
 
-    /** Undoes {@link #bindingOpened}. Each gate caches its way again at its next call. */
+    /** Undoes {@link #bindingOpened}. Each gate caches its policy chain again at its next call. */
     static synchronized void bindingClosed() {
         bindings--;
     }

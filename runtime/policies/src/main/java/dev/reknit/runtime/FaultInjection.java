@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Injects faults into the attempts of guarded methods, in the environment of a test. See {@link Environment#inject}.
  *
- * <p>The faults are the innermost policy of a plan, and their {@link Admission} sends each call on the {@link SlowPathSignal}.
- * Production code therefore contains no check for tests.
+ * <p>The faults are the innermost policy of a plan, and their {@link Admission} sends each call on the
+ * {@linkplain SlowPathSignal slow path}. Production code therefore contains no check for tests.
  *
  * @hidden Internal; not part of the API.
  */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * Run run = null;
- * Way way = GATE.begin(this);                              // null unless a success must be seen
+ * PolicyChain chain = GATE.begin(this);                    // null unless a success must be seen
  * do {
  *     R result;
  *     try {
@@ -34,27 +34,27 @@ import org.jspecify.annotations.Nullable;
  * return (R) run.value();
  * }</pre>
  *
- * From the first failure on, a {@link Run} decides. The woven method makes the attempts itself, so stack traces show only
- * the wrapper and the body.
+ * From the first failure on, a {@link Run} decides. The woven method makes the attempts itself, so stack traces show
+ * only the wrapper and the body.
  *
  * <p>A policy that must see every call has an {@link Admission}. For two such policies, these lines surround the body:
  *
  * <pre>{@code
- * way = getClass() == Prices.class ? GATE.ownWay(this) : GATE.way(this);
- * ticket0 = way.slot0.enter(this, key);
- * ticket1 = way.slot1.enter(this, key);
+ * chain = getClass() == Prices.class ? GATE.ownChain(this) : GATE.chain(this);
+ * ticket0 = chain.slot0.enter(this, key);
+ * ticket1 = chain.slot1.enter(this, key);
  *
- * if (run == null && (ticket1 == QUIET || way.slot1.leave(ticket1, this, key))) {
+ * if (run == null && (ticket1 == QUIET || chain.slot1.leave(ticket1, this, key))) {
  *     ticket1 = LEFT;
- *     if (ticket0 == QUIET || way.slot0.leave(ticket0, this, key)) return result;
+ *     if (ticket0 == QUIET || chain.slot0.leave(ticket0, this, key)) return result;
  * }
  * }</pre>
  *
  * A <i>slot</i> is the position of an admission, and its <i>ticket</i> is what {@code enter} returns for {@code leave}.
  * A method whose annotations need no admission has one <i>optional</i> slot, for settings and meters, which it enters
- * only if {@link #begin} returns a way.
- * A call that needs a run before its first attempt takes the <i>detour</i>: a {@link SlowPathSignal} is thrown into the
- * wrapper's catch block, which passes it to {@link #failed}.
+ * only if {@link #begin} returns a chain.
+ * A call that needs a run before its first attempt takes the <i>slow path</i>: a {@link SlowPathSignal} is thrown into
+ * the wrapper's catch block, which passes it to {@link #failed}.
  *
  * <p>Each call site of an admission has its own JIT profile, so the policies can be inlined.
  *
@@ -65,16 +65,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gate {
     // Woven code calls these methods, in this order:
-    // - To start: ownWay() or way(); begin() if the method has only the optional slot; or detour() in a class that was
-    //   woven after loading.
+    // - To start: ownChain() or chain(); begin() if the method has only the optional slot; or takeSlowPath() in a class
+    //   that was woven after loading.
     // - After an attempt of a blocking method: failed() or returned().
     // - After the first attempt of an asynchronous method: staged() or stageFailed().
-    // - After a call whose declared result type may hide unfinished work: look().
+    // - After a call whose declared result type may hide unfinished work: checkResult().
     //
-    // A "way" is the resolved policy chain for one receiver class. The field ways holds all ways of the system
-    // environment, and lookUpWay() finds one. Three plain fields are shortcuts past that lookup: quiet (a successful
-    // call needs no way), ownWay and way. A shortcut must not be set while another thread invalidates it. So the gate
-    // asks FastPaths, which takes its global lock and calls back one of the methods in the section "shortcuts".
+    // The field chains holds all policy chains of the system environment, and lookUpChain() finds one. Three plain
+    // fields are shortcuts past that lookup: quiet (a successful call needs no chain), ownChain and chain. A shortcut
+    // must not be set while another thread invalidates it. So the gate asks FastPaths, which takes its global lock and
+    // calls back one of the methods in the section "shortcuts".
     //
     // A "bypass" lets a container's proxy apply the policies instead of the woven method.
 
@@ -89,30 +89,30 @@ public final class Gate {
     private final boolean declaredQuiet;
 
     /**
-     * Whether a call may skip looking up its way. Not volatile, because that would keep the JIT compiler from merging
-     * the calls of nested gates (0.7 ns each). A thread that sees a change late uses the previous way.
+     * Whether a call may skip looking up its policy chain. Not volatile, because that would keep the JIT compiler from
+     * merging the calls of nested gates (0.7 ns each). A thread that sees a change late uses the previous chain.
      */
     private boolean quiet;
 
     /**
-     * The way for instances of the declaring class, or for a static method; null while unknown. Not volatile, for the
-     * same reason as {@code quiet}.
+     * The policy chain for instances of the declaring class, or for a static method; null while unknown. Not volatile,
+     * for the same reason as {@code quiet}.
      */
     private @Nullable PolicyChain ownChain;
 
-    /** The way of the first receiver class seen. Not volatile, for the same reason as {@code quiet}. */
+    /** The policy chain of the first receiver class seen. Not volatile, for the same reason as {@code quiet}. */
     private PolicyChain chain = PolicyChain.UNKNOWN;
 
     /** Checks that enough stack is left for the work of the runtime. */
     private final StackReserve stackReserve = new StackReserve();
 
     /**
-     * The check for results with unfinished work, created by the first {@link #checkResult}. Not volatile: a race only repeats
-     * a report.
+     * The check for results with unfinished work, created by the first {@link #checkResult}. Not volatile: a race only
+     * repeats a report.
      */
     private @Nullable UnfinishedResults unfinishedResults;
 
-    /** The ways in the system environment; null until one is needed. */
+    /** The policy chains in the system environment; null until one is needed. */
     private volatile @Nullable ChainCache chains;
 
     /**
@@ -159,12 +159,15 @@ public final class Gate {
 
     // ---- the start of a call
 
-    /** Returns whether the woven code can skip the lookup of a way. */
+    /** Returns whether the woven code can skip the lookup of a policy chain. */
     private boolean mayBeQuiet() {
         return declaredQuiet || slots == 0;
     }
 
-    /** Begins a call of a method with the optional slot. Returns its way; null if the call need not enter that slot. */
+    /**
+     * Begins a call of a method with the optional slot. Returns its policy chain; null if the call need not enter that
+     * slot.
+     */
     public @Nullable PolicyChain begin(@Nullable Object self) {
         return quiet ? null : beginWithChain(self);
     }
@@ -178,21 +181,22 @@ public final class Gate {
             try {
                 known = lookUpChain(self);
             } catch (IllegalStateException notSetUp) {
-                // The wrapper would take the exception for that of an attempt. The detour repeats the set-up instead.
+                // The wrapper would take the exception for that of an attempt. The slow path repeats the set-up
+                // instead.
                 throw SlowPathSignal.TAKEN;
             }
         }
         return known.isQuiet() ? null : known;
     }
 
-    /** Returns the tickets of a call with the optional slot; null if the call has no way. */
+    /** Returns the tickets of a call with the optional slot; null if the call has no policy chain. */
     public static long @Nullable [] tickets(@Nullable PolicyChain callChain, long ticket) {
         return callChain == null ? null : new long[] {ticket};
     }
 
     /**
-     * Returns whether this call needs no way unless it fails, because nothing is configured. If so, also asks for this
-     * gate to become quiet, so that no plan is built before the first failure.
+     * Returns whether this call needs no policy chain unless it fails, because nothing is configured. If so, also asks
+     * for this gate to become quiet, so that no plan is built before the first failure.
      */
     private boolean tryQuietPath() {
         stackReserve.requireOnce(); // The first call may have to read the configuration.
@@ -220,7 +224,7 @@ public final class Gate {
     }
 
     /**
-     * Returns the way for a receiver whose class is exactly the one that declares the method.
+     * Returns the policy chain for a receiver whose class is exactly the one that declares the method.
      *
      * @param self the receiver; null for a static method
      */
@@ -234,13 +238,13 @@ public final class Gate {
         return buffer == null ? 0 : (long) buffer.position() << Integer.SIZE | buffer.limit();
     }
 
-    /** Returns the way for a receiver, which is null for a static method. */
+    /** Returns the policy chain for a receiver, which is null for a static method. */
     public PolicyChain chain(@Nullable Object self) {
         PolicyChain known = chain;
         return known.type == (self == null ? null : self.getClass()) ? known : lookUpChain(self);
     }
 
-    /** Finds the way for a receiver in the current environment, and caches it in this gate if possible. */
+    /** Finds the policy chain for a receiver in the current environment, and caches it in this gate if possible. */
     private PolicyChain lookUpChain(@Nullable Object self) {
         SystemTime.resume(); // As in tryQuietPath().
         Bypass bypassing = bypassOf(self);
@@ -258,7 +262,8 @@ public final class Gate {
     }
 
     /**
-     * Returns whether a way would set one of the three shortcuts. Checked first, because caching takes a global lock.
+     * Returns whether a policy chain would set one of the three shortcuts. Checked first, because caching takes a
+     * global lock.
      */
     private boolean isWorthCaching(PolicyChain found) {
         return chain == PolicyChain.UNKNOWN
@@ -266,7 +271,7 @@ public final class Gate {
                 || (mayBeQuiet() && !quiet && found.isQuiet());
     }
 
-    // ---- the ways of each environment, and the bypass
+    // ---- the policy chains of each environment, and the bypass
 
     ChainCache chains(Environment environment) {
         if (environment != Environment.system()) {
@@ -305,7 +310,7 @@ public final class Gate {
         return known != null && known.takes(self) ? known : null;
     }
 
-    /** Creates an empty cache of ways for an environment. */
+    /** Creates an empty cache of policy chains for an environment. */
     ChainCache chainsIn(Environment environment) {
         StackReserve.require();
         return ChainCache.of(target, environment, slots);
@@ -327,10 +332,10 @@ public final class Gate {
         quiet = isUnconfigured();
     }
 
-    /** Sets each shortcut that a way is suitable for. */
+    /** Sets each shortcut that a policy chain is suitable for. */
     void cacheChain(ChainCache source, PolicyChain found) {
         if (source != chains || bypass != null) {
-            // The ways were rebuilt during the lookup.
+            // The policy chains were rebuilt during the lookup.
             return;
         }
         if (mayBeQuiet()) {
@@ -380,7 +385,7 @@ public final class Gate {
      * Handles an attempt of a blocking method that threw, or that a policy rejected.
      *
      * @param run null if this was the first attempt
-     * @param callChain the way of the call; null if it was not looked up
+     * @param callChain the policy chain of the call; null if it was not looked up
      * @param tickets by slot; null if the call has reached no admission
      * @return the run, which is over or needs another attempt
      * @throws Throwable the final failure of the call
@@ -481,7 +486,7 @@ public final class Gate {
             @Nullable Object[] arguments,
             @Nullable Attempt body) {
         if (!mayBeQuiet() && callChain == null && failure instanceof SetupException) {
-            return null; // The wrapper has no way because the set-up has failed, so no attempt was made.
+            return null; // The wrapper has no policy chain because the set-up has failed, so no attempt was made.
         }
         try {
             if (failure instanceof StackOverflowError overflow) {
@@ -493,7 +498,8 @@ public final class Gate {
                 return DeferredCall.answered(found, self, arguments, body);
             }
             // The weight of the call's durations in the histograms; 0 if the call is not timed. The fast path samples
-            // calls by throwing a SlowPathSignal with a weight. A way that always detours has no sampling, so all calls count.
+            // calls by throwing a SlowPathSignal with a weight. A policy chain that always takes the slow path has no
+            // sampling, so all calls count.
             int timedFor = 0;
             if (found.needsSlowPath()) {
                 timedFor = UNSAMPLED;
@@ -514,8 +520,8 @@ public final class Gate {
             if (callChain != null && tickets != null) {
                 callChain.leave(tickets, self, arguments);
             }
-            // A SlowPathSignal must not reach the application, so the error replaces it. Testing for StackOverflowError first
-            // avoids loading the SlowPathSignal class while the stack is exhausted.
+            // A SlowPathSignal must not reach the application, so the error replaces it. Testing for StackOverflowError
+            // first avoids loading the SlowPathSignal class while the stack is exhausted.
             if (!(failure instanceof StackOverflowError) && failure instanceof SlowPathSignal) {
                 throw outOfSpace;
             }

@@ -75,8 +75,8 @@ public final class Guard {
     }
 
     /**
-     * Returns a policy with the defaults of its annotation, for {@link #of}. {@link dev.reknit.preset.Resilient} stands for
-     * those of its parts that the guard does not have otherwise.
+     * Returns a policy with the defaults of its annotation, for {@link #of}. {@link dev.reknit.preset.Resilient} stands
+     * for those of its parts that the guard does not have otherwise.
      */
     public static <A extends Annotation> PolicySettings<A> policy(Class<A> annotation) {
         return PolicySettings.of(annotation);
@@ -134,8 +134,8 @@ public final class Guard {
     }
 
     /**
-     * Applies the policies of an annotated interface to an implementation that is not woven, such as a client that Feign
-     * or Retrofit has generated.
+     * Applies the policies of an annotated interface to an implementation that is not woven, such as a client that
+     * Feign or Retrofit has generated.
      *
      * <pre>{@code
      * Stock stock = Guard.client(Stock.class, Feign.builder().target(Stock.class, url));

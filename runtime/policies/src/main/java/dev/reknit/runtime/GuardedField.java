@@ -175,7 +175,8 @@ public final class GuardedField {
     }
 
     /**
-     * Returns a probe as configured; null if it is disabled. The keys of the probe's method win over those of the field.
+     * Returns a probe as configured; null if it is disabled. The keys of the probe's method win over those of the
+     * field.
      */
     public @Nullable Probe probe(Probe written, Method method) {
         // The probe is not on the field, so the keys of the field's class apply too.

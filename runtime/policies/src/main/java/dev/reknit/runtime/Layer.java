@@ -52,7 +52,7 @@ public interface Layer {
 
     /**
      * Decides how to run the attempts that have passed {@link #before}, including first attempts that took the
-     * {@link SlowPathSignal}.
+     * {@linkplain SlowPathSignal slow path}.
      *
      * @param attempt runs the attempt
      * @return the invoker to run instead, or the argument

@@ -151,7 +151,7 @@ final class LayerChain {
 
     // ---- outward: passing an outcome to the layers
 
-    /** Handles a first attempt that threw, was rejected, or took the detour. */
+    /** Handles a first attempt that threw, was rejected, or took the slow path. */
     Step firstFailed(Throwable outcome) {
         if (outcome instanceof SlowPathSignal) {
             run.attempts().prepare();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class MethodGuard {
     private final Class<?> owner;
 
-    /** Finds and caches the {@link PolicyChain}, the resolved policy chain, for each receiver class. */
+    /** Finds and caches the {@link PolicyChain} for each receiver class. */
     private final Gate gate;
 
     private final boolean returnsStage;
@@ -154,7 +154,7 @@ public final class MethodGuard {
     }
 
     private @Nullable Object runPolicies(Call call, @Nullable Object self) throws Throwable {
-        // ownWay() is the faster lookup for a receiver of the declaring class itself.
+        // ownChain() is the faster lookup for a receiver of the declaring class itself.
         PolicyChain chain = self != null && self.getClass() == owner ? gate.ownChain(self) : gate.chain(self);
         if (!chain.isQuiet()) {
             return SharedPath.call(gate, chain, returnsStage, self, key(chain, call), call);

@@ -12,8 +12,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the tickets of a way's {@link PendingCall}s between threads, as the {@link TicketTransfer} of each policy
- * describes. Thread-safe.
+ * Moves the tickets of a policy chain's {@link PendingCall}s between threads, as the {@link TicketTransfer} of each
+ * policy describes. Thread-safe.
  *
  * <p>Two kinds of tickets are bound to the thread that got them: those with a frame in its {@link AdmissionStack}, and
  * those of its {@link Watch}. {@link #lift} frees both. The thread that ends the attempt {@linkplain #restoreFrames
@@ -25,7 +25,7 @@ final class PendingPath {
 
     final PolicyChain chain;
 
-    /** Whether the way's calls can be pending without a run. */
+    /** Whether the policy chain's calls can be pending without a run. */
     final boolean isOpen;
 
     /** Whether a ticket is a permit of a bulkhead. */
@@ -34,10 +34,10 @@ final class PendingPath {
     /** See {@link Plan#callsAgain()}. */
     final boolean callsAgain;
 
-    /** The calls that wait for their timeout; null if the way has none. */
+    /** The calls that wait for their timeout; null if the policy chain has none. */
     final @Nullable PendingCallTimer pendingCallTimer;
 
-    /** The policies' own admissions, without the wrappers of the way's variant. */
+    /** The policies' own admissions, without the wrappers of the policy chain's variant. */
     private final Admission[] admissions;
 
     private final TicketTransfer[] transfers;

@@ -12,23 +12,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolved policy chain of one method for one receiver class: its plan, and the admissions as fields that woven
- * code reads. Immutable. A change of the configuration creates new ways, but a running call keeps the way that it
+ * The resolved policies of one method for one receiver class: its plan, and the admissions as fields that woven
+ * code reads. Immutable. A change of the configuration creates new chains, but a running call keeps the chain that it
  * started with.
  *
- * <p>{@link #asWanted} selects a <i>variant</i> of a way, with the same plan: a <i>counted</i> one counts the calls
- * that succeed at once, a <i>followed</i> one publishes every attempt, and a <i>marked</i> one tracks non-idempotent
- * calls during first attempts ({@link FirstAttempts}).
+ * <p>{@link #asWanted} selects a <i>variant</i> of a policy chain, with the same plan: a <i>counted</i> one counts the
+ * calls that succeed at once, a <i>followed</i> one publishes every attempt, and a <i>marked</i> one tracks
+ * non-idempotent calls during first attempts ({@link FirstAttempts}).
  *
- * <p>A <i>slot</i> is a field that holds one admission. A call that takes the <i>detour</i> leaves the fast path and
- * gets a {@link Run} before its first attempt. A <i>mark</i> shows enclosing retries that a non-idempotent call may
- * have been executed; see {@link Repeats}. The counted and followed variants exclude each other, and both keep the
- * marks.
+ * <p>A <i>slot</i> is a field that holds one admission. A call that takes the <i>slow path</i> gets a {@link Run}
+ * before its first attempt. A <i>mark</i> shows enclosing retries that a non-idempotent call may have been executed;
+ * see {@link Repeats}. The counted and followed variants exclude each other, and both keep the marks.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class PolicyChain {
-    /** How many admissions woven code can call. If a plan has more, every call takes the detour. */
+    /** How many admissions woven code can call. If a plan has more, every call takes the slow path. */
     public static final int SLOTS = 8;
 
     /** A placeholder that forces a lookup, because its type is that of no receiver. */
@@ -68,7 +67,7 @@ public final class PolicyChain {
     /** How many slots the woven code has. */
     private final int slots;
 
-    /** Counts finished calls; null for a way without policies, and for that of a pool. */
+    /** Counts finished calls; null for a policy chain without policies, and for that of a pool. */
     private final @Nullable InvocationMeters invocations;
 
     /** Counts calls that succeed at once; null if they are not counted. */
@@ -80,7 +79,7 @@ public final class PolicyChain {
      */
     private final @Nullable DeferredResult<?> deferred;
 
-    /** Whether every call takes the detour. */
+    /** Whether every call takes the slow path. */
     private final boolean needsSlowPath;
 
     /** Whether a call that succeeds at once needs no action. */
@@ -108,7 +107,7 @@ public final class PolicyChain {
     }
 
     /**
-     * Creates a way.
+     * Creates a policy chain.
      *
      * @param method null if reflection on it failed; the plan is then empty
      * @param slots how many slots the woven code has
@@ -171,7 +170,7 @@ public final class PolicyChain {
         slot7 = slot(7, admissions);
     }
 
-    /** Returns the way of a pool's method. The pool has meters of its own. */
+    /** Returns the policy chain of a pool's method. The pool has meters of its own. */
     static PolicyChain ofPool(PooledMethod method, Environment environment, Plan plan) {
         return new PolicyChain(
                 null,
@@ -187,8 +186,8 @@ public final class PolicyChain {
     }
 
     /**
-     * Returns a way without policies that sends every call on the detour. It is declared followed only because a
-     * followed way always detours.
+     * Returns a policy chain without policies that sends every call on the slow path. It is declared followed only
+     * because a followed chain always takes the slow path.
      */
     static PolicyChain ofBypass(Guarded method) {
         return new PolicyChain(
@@ -204,7 +203,7 @@ public final class PolicyChain {
                 /* defers= */ true);
     }
 
-    /** Returns the counters of finished calls; null for a way without policies. */
+    /** Returns the counters of finished calls; null for a policy chain without policies. */
     private static @Nullable InvocationMeters invocations(
             @Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan) {
         if (method == null || plan.isEmpty()) {
@@ -239,7 +238,7 @@ public final class PolicyChain {
     /** Returns the variant that marks, counts or publishes attempts as the environment currently requires. */
     PolicyChain asWanted() {
         if (method == null || invocations == null) {
-            return this; // A way without policies, or that of a pool, has no variants.
+            return this; // A policy chain without policies, or that of a pool, has no variants.
         }
         if (lacksMarks()) {
             return markedVariant(method).asWanted();
@@ -340,8 +339,8 @@ public final class PolicyChain {
     }
 
     /**
-     * Returns the way on which a subscription to this way's deferred result makes its first attempt without a run; null
-     * if it needs a run from the start.
+     * Returns the policy chain on which a subscription to this chain's deferred result makes its first attempt without
+     * a run; null if it needs a run from the start.
      */
     @Nullable
     PolicyChain ofSubscription() {

@@ -214,8 +214,8 @@ public final class PooledMethod implements Guarded {
     }
 
     /**
-     * Makes a call whose layer must act before the first attempt. As in woven code, a {@link SlowPathSignal} takes the place of
-     * a failure, and leads to the layer.
+     * Makes a call whose layer must act before the first attempt. As in woven code, a {@link SlowPathSignal} takes the
+     * place of a failure, and leads to the layer.
      */
     public @Nullable Object start(Call call) throws Throwable {
         return SharedPath.failed(

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The first attempt usually runs before the run exists, on the <i>fast path</i>. There, each {@link Admission} that
- * the call passes issues a <i>ticket</i>, which its layer takes over. A call that <i>detours</i> gets its run before
- * its first attempt instead.
+ * the call passes issues a <i>ticket</i>, which its layer takes over. A call that takes the <i>slow path</i> gets its
+ * run before its first attempt instead.
  *
  * @apiNote SPI, for authors of extensions.
  */

@@ -64,7 +64,9 @@ public final class Services {
         return parts;
     }
 
-    /** Returns the artifact that guards a result type, given by its binary name; null if Reknit has no adapter for it. */
+    /**
+     * Returns the artifact that guards a result type, given by its binary name; null if Reknit has no adapter for it.
+     */
     public static @Nullable String adapterArtifact(String resultType) {
         return switch (resultType) {
             case "reactor.core.publisher.Mono", "reactor.core.publisher.Flux" -> "dev.reknit:reknit-reactor";

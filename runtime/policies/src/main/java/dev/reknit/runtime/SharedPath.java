@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The equivalent of a woven wrapper (see {@link Gate}) for the calls of a {@link Guard} or a {@link MethodGuard}, which
  * have no such wrapper.
  *
- * <p>A call enters the {@link Admission}s in the <i>slots</i> of its {@link PolicyChain}, keeps a <i>ticket</i> from each, and
- * runs the body. After a success it leaves them in reverse order. Any other outcome continues in a {@link Run}.
+ * <p>A call enters the {@link Admission}s in the <i>slots</i> of its {@link PolicyChain}, keeps a <i>ticket</i> from
+ * each, and runs the body. After a success it leaves them in reverse order. Any other outcome continues in a
+ * {@link Run}.
  *
  * <p>Each of the eight slots has its own variable and call site. A loop would need to allocate an array of tickets, and
  * would have one JIT profile for all policies.

@@ -11,7 +11,7 @@ import dev.reknit.runtime.metrics.Sampling;
  */
 public final class SlowPathSignal extends RuntimeException {
     /**
-     * The detour for a call that an admission cannot decide on. It has no stack trace, so throwing it costs only a
+     * The signal for a call that an admission cannot decide on. It has no stack trace, so throwing it costs only a
      * jump.
      */
     public static final SlowPathSignal TAKEN = new SlowPathSignal(0);
@@ -36,7 +36,7 @@ public final class SlowPathSignal extends RuntimeException {
     }
 
     /**
-     * Returns the detour for a timed call.
+     * Returns the signal for a timed call.
      *
      * @param calls its sampling weight; a power of two
      */

@@ -97,7 +97,7 @@ final class StageDriver {
     /** Continues after a first attempt that threw or was not made. */
     CompletableFuture<Object> failed(Throwable failure) {
         drive(layers.firstFailed(failure));
-        // All threads share a detour, and would contend for its lock to read its cause.
+        // All threads share a SlowPathSignal, and would contend for its lock to read its cause.
         if (!(failure instanceof SlowPathSignal) && run.stages().adapter() == null && Interrupts.isReportedBy(failure)) {
             // Restores the interrupt status, since the caller gets a stage and cannot catch the exception.
             Thread.currentThread().interrupt();

@@ -12,10 +12,10 @@
  *   <li>Entry points for woven code and containers: {@code Gate}, {@code CallSites}, {@code GuardTarget},
  *       {@code MethodGuard}, {@code InterceptedMethod}, {@code SharedPath}, {@code Bypass}, {@code SlowPathSignal},
  *       {@code SuperCalls}, {@code Guards}, {@code Generated}, {@code Woven}.
- *   <li>Reading annotations: {@code AnnotationLookup}, {@code MetaAnnotations}, {@code WrittenAttributes}, {@code Supertypes},
- *       {@code Guarded}, {@code GuardedMethod}, {@code GuardedField}, {@code PooledMethod}, {@code FallbackMethods},
- *       {@code AlternateMethods}, {@code Invoker}, {@code Violation}, {@code ConfiguredFailures}, {@code IdlePolicies},
- *       {@code ResilientPolicies}.
+ *   <li>Reading annotations: {@code AnnotationLookup}, {@code MetaAnnotations}, {@code WrittenAttributes},
+ *       {@code Supertypes}, {@code Guarded}, {@code GuardedMethod}, {@code GuardedField}, {@code PooledMethod},
+ *       {@code FallbackMethods}, {@code AlternateMethods}, {@code Invoker}, {@code Violation},
+ *       {@code ConfiguredFailures}, {@code IdlePolicies}, {@code ResilientPolicies}.
  *   <li>Plans: {@code Plan}, {@code PlanBuilder}, {@code PlanContext}, {@code PlanListener}, {@code Policy},
  *       {@code PolicyFactory}, {@code PolicyFactories}, {@code Position}, {@code PolicyChain}, {@code ChainCache},
  *       {@code FastPaths}, {@code States}, {@code PerClass}, {@code PermitSource},

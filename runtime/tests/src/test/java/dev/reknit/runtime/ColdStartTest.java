@@ -29,7 +29,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** The classes that a first use loads in a new JVM. They determine its time, and do not vary with the machine's load. */
+/**
+ * The classes that a first use loads in a new JVM. They determine its time, and do not vary with the machine's load.
+ */
 @Tag("integration")
 class ColdStartTest {
     // The classes that a first call may load. Each costs about 0.3 ms, so add one only if every such call needs it.

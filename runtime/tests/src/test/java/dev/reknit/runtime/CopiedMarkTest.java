@@ -10,8 +10,8 @@ import dev.reknit.testkit.RecordedEvents;
 import org.junit.jupiter.api.Test;
 
 /**
- * A mark is the field of a tracked object that names its keeper, the listener for its changes. A mark that reflection
- * has copied decodes to random bits, which may name a keeper that once existed. A write to such an object must not be
+ * A mark is the field of a tracked object that names its change tracker. A mark that reflection
+ * has copied decodes to random bits, which may name a tracker that once existed. A write to such an object must not be
  * reported as a lost change.
  */
 class CopiedMarkTest {

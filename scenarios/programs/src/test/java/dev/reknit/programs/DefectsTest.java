@@ -169,7 +169,8 @@ class DefectsTest {
 
     /**
      * Shipping programs that make one call at a time. If a part has the wrong owner, a transaction locks that owner
-     * during its commit, out of order. Concurrent transactions could then deadlock before verification detects the defect.
+     * during its commit, out of order. Concurrent transactions could then deadlock before verification detects the
+     * defect.
      */
     static final class SequentialShippingPrograms implements Runnable {
         static final Size SIZE = new Size(3, 0, /* threads= */ 1, 12, 4, Level.STRICT);

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Random programs with moves, removal, passivation, reflective copies, library collections and three releases; see {@link ShippingTrial}. */
+/**
+ * Random programs with moves, removal, passivation, reflective copies, library collections and three releases; see
+ * {@link ShippingTrial}.
+ */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class ShippingTest {
     static final Size SMALL = new Size(3, 0, 3, 12, 4, Level.STRICT);
@@ -33,7 +36,9 @@ class ShippingTest {
         run(SCALE, new Size(2, ShippingTrial.BATCH, 2, 3, 3, Level.OFF));
     }
 
-    /** Verification reads the whole state in each call, and its fallback comparisons differ from those in production. */
+    /**
+     * Verification reads the whole state in each call, and its fallback comparisons differ from those in production.
+     */
     @Test
     void programsWithoutVerification_matchTheModel() throws InterruptedException {
         run(4 * SCALE, new Size(3, 0, 2, 25, 4, Level.OFF));

@@ -186,7 +186,9 @@ public final class DeferredWork {
                 : "";
     }
 
-    /** Whether an adapter of Reknit handles the type, or a {@link DeferredResult} service has it as its type argument. */
+    /**
+     * Whether an adapter of Reknit handles the type, or a {@link DeferredResult} service has it as its type argument.
+     */
     private static boolean hasService(Type result, ClassIndex index) {
         String name = result.getInternalName();
         boolean isKnown = Services.adapterArtifact(result.getClassName()) != null;

@@ -76,7 +76,7 @@ public final class FailureLists {
     /** Reports types that are in both lists, that have no effect, or that look like a wrong import. */
     public void checkContradictions() {
         if (problems.wantsHints()) {
-            // A namesake is an exception class that looks like a wrong import.
+            // A lookalike is an exception class that looks like a wrong import.
             LookalikeExceptions.warn(annotationUse, problems, on);
             LookalikeExceptions.warn(annotationUse, problems, except);
         }

@@ -234,8 +234,8 @@ public final class ClassModelReader extends ClassVisitor {
         // journal cannot record, and the lookups of the caller.
         MethodVisitor code =
                 new CallerInspections(callerLookups, new Unrecorded(unrecordedInputs, new DelegationDetector(delegatedCalls)));
-        // Effects lists the instructions that may mutate an object. ParameterOnStack tells whether the value that a field is
-        // about to get is a parameter.
+        // Effects lists the instructions that may mutate an object. ParameterOnStack tells whether the value that a
+        // field is about to get is a parameter.
         ParameterOnStack parameterOnStack = new ParameterOnStack(descriptor, new Effects(effects, owner, code));
         return new MethodVisitor(api, parameterOnStack) {
             @Override

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *       the interface. This step is skipped for {@code equals}, {@code hashCode} and {@code toString}.
  * </ol>
  *
- * <p>In each place, the annotation may come from a {@linkplain ComposedAnnotations composed annotation}. Not thread-safe.
+ * <p>In each place, the annotation may come from a {@linkplain ComposedAnnotations composed annotation}. Not
+ * thread-safe.
  */
 public final class Declarations {
     private static final Set<String> OBJECT_METHODS =

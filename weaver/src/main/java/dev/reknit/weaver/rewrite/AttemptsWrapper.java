@@ -17,7 +17,7 @@ import net.bytebuddy.jar.asm.Type;
  * equivalent Java code. Stack map frames are written explicitly, so that no other class has to be read.
  *
  * <p>An <i>admission</i> is the fast path of a policy that must see every call, such as a circuit breaker. It has a
- * numbered <i>slot</i> in the policy chain ({@code Way}), and gives each call a <i>ticket</i> of type long. The
+ * numbered <i>slot</i> in the policy chain, and gives each call a <i>ticket</i> of type long. The
  * generated code enters the admissions, calls the next tier ({@code inner}), and leaves them. Only a call that cannot
  * end on this path gets a {@code Run}, which decides on further attempts. The position of each buffer among the
  * arguments is kept in a long too, and passed after the tickets.
@@ -54,7 +54,7 @@ final class AttemptsWrapper {
     /** Whether the admissions receive the result when they are left, because it may be classified as a failure. */
     private final boolean passesResult;
 
-    /** The frame types of the locals that hold the policy chain ({@code Way}) and the admission tickets. */
+    /** The frame types of the locals that hold the policy chain and the admission tickets. */
     private final List<Object> chainAndTickets = new ArrayList<>();
 
     private AttemptsWrapper(Emitter emit, String owner, Constant gate, MethodPlan method) {
@@ -254,7 +254,7 @@ final class AttemptsWrapper {
     }
 
     /**
-     * Loads the policy chain ({@code Way}) for the receiver's class. Most receivers are instances of exactly the
+     * Loads the policy chain for the receiver's class. Most receivers are instances of exactly the
      * declaring class, so that case is tested first: JIT-compiled code can test it with a pointer that it has already
      * loaded, whereas the gate's general lookup takes three dependent loads.
      */

@@ -5,8 +5,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Generates the calls that write a value of a type to a {@link dev.reknit.runtime.encoding.types.StateWriter}, and that read
- * it back.
+ * Generates the calls that write a value of a type to a {@link dev.reknit.runtime.encoding.types.StateWriter}, and that
+ * read it back.
  */
 public final class EncodingCalls {
     private final Type type;

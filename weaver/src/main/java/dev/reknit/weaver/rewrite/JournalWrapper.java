@@ -5,8 +5,8 @@ import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Generates the state tier of a journaled method. {@link dev.reknit.runtime.journal.commands.JournalGate} shows the equivalent
- * Java code.
+ * Generates the state tier of a journaled method. {@link dev.reknit.runtime.journal.commands.JournalGate} shows the
+ * equivalent Java code.
  */
 final class JournalWrapper extends StateWrapper {
     private static final String OPEN = "(Ljava/lang/Object;)L" + Names.JOURNALED_CALL + ";";

@@ -11,7 +11,7 @@ import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Prepends a test to the constructors and methods of a class with replicas: if the receiver is the proxy (the front),
+ * Prepends a test to the constructors and methods of a class with replicas: if the receiver is the proxy,
  * the call is forwarded to the replicas. A replica is an instance of the same class, and runs the original code. In a
  * constructor, the proxy only creates the replicas, and returns. {@link ReplicaGate} shows the equivalent Java code.
  */

@@ -6,8 +6,8 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * Finds the methods of a durable class that open no rollback scope because they are {@linkplain MutationAnalysis read-only}, but
- * that must still consult the other cluster members if the store is a cluster.
+ * Finds the methods of a durable class that open no rollback scope because they are {@linkplain MutationAnalysis
+ * read-only}, but that must still consult the other cluster members if the store is a cluster.
  */
 public final class PlainReads {
     /** The methods that always run on the local object, without consulting the cluster. */

@@ -8,9 +8,9 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Inserts a test of an object's mark after each write to one of its fields, so that the object's
- * {@link dev.reknit.runtime.state.ChangeTracker} is notified of writes that no undo log records. The <i>mark</i> is a field of
- * each tracked object, and the <i>keeper</i> is the change tracker of the durable object that contains it. Which writes
- * go unrecorded depends on the kind of code:
+ * {@link dev.reknit.runtime.state.ChangeTracker} is notified of writes that no undo log records. The <i>mark</i> is a
+ * field of each tracked object, and names the change tracker of the durable object that contains it. Which writes go
+ * unrecorded depends on the kind of code:
  *
  * <ul>
  *   <li>The method body that runs outside rollback scopes logs nothing.
@@ -30,8 +30,8 @@ import net.bytebuddy.jar.asm.Type;
  * <p>Each read of durable state is preceded by the barrier of {@link dev.reknit.runtime.state.ReadLog}, which isolates
  * atomic calls. All kinds of code have it, because a getter has only one body.
  *
- * <p>A constructor also sets the object's initial mark and its birth, and omits the test while the object cannot have escaped. The
- * inserted code has no branch, so it needs no stack map frame.
+ * <p>A constructor also sets the object's initial mark and its birth, and omits the test while the object cannot have
+ * escaped. The inserted code has no branch, so it needs no stack map frame.
  */
 final class DirtyChecks extends Operands {
     /** The extra stack slots needed to keep the object below a two-slot value. */
@@ -207,7 +207,7 @@ final class DirtyChecks extends Operands {
         }
         getAndKeep(owner, name, descriptor);
         if (notifiesAlways) {
-            callGenerated(declaring, owner, Names.MET, "Ljava/lang/Object;"); // Tests the mark, and calls the keeper.
+            callGenerated(declaring, owner, Names.MET, "Ljava/lang/Object;"); // Tests the mark, and calls the change tracker.
         } else {
             String reading = "(" + Names.MARKED_DESCRIPTOR + "Ljava/lang/Object;)V";
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.KEEPER, "reading", reading, false);

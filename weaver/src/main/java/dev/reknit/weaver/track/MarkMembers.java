@@ -14,15 +14,18 @@ import org.jspecify.annotations.Nullable;
  * Generates the members that implement {@link dev.reknit.runtime.state.Marked}. The topmost marked class of a hierarchy
  * declares the field, and its subclasses inherit it.
  *
- * <p>The <i>mark</i> is a {@code long} field whose flags say when to notify the object's <i>keeper</i>, the change
- * tracker of the durable object that contains it. The sign bit, <i>watched</i>, asks for writes to be reported, and
- * {@link #ASKED_BIT} for reads of untracked parts. {@link DirtyChecks} calls the generated methods.
+ * <p>The <i>mark</i> is a {@code long} field whose flags say when to notify the change tracker of the durable object
+ * that contains the object. The sign bit, <i>watched</i>, asks for writes to be reported, and {@link #ASKED_BIT} for
+ * reads of untracked parts. {@link DirtyChecks} calls the generated methods.
  */
 final class MarkMembers {
     private static final int VISIBLE_TO_SUBCLASSES =
             Opcodes.ACC_PROTECTED | Opcodes.ACC_VOLATILE | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_KEEPER = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
-    /** The bit of a mark that asks for the keeper to be notified when one of the object's untracked parts is read. */
+    /**
+     * The bit of a mark that asks for the change tracker to be notified when one of the object's untracked parts is
+     * read.
+     */
     private static final int ASKED_BIT = 62;
 
     private static final String VAR_HANDLE = "java/lang/invoke/VarHandle";

@@ -363,8 +363,8 @@ final class Members {
     }
 
     /**
-     * Generates {@code if (self != null) { if (self.stamp != log.epoch() && !isNew(self)) save(self, log); self.own |= bit; }}. If the
-     * object is null, the subsequent field write throws.
+     * Generates {@code if (self != null) { if (self.stamp != log.epoch() && !isNew(self)) save(self, log); self.own |=
+     * bit; }}. If the object is null, the subsequent field write throws.
      */
     private void writeTouch() {
         MethodVisitor code = beginBarrier(Names.TOUCH, "I" + Names.LOG_DESCRIPTOR);
@@ -389,7 +389,10 @@ final class Members {
         setBitAndEnd(code, Names.OWN, done);
     }
 
-    /** Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, bit, log); else wrote(self, bit);}. */
+    /**
+     * Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, bit, log); else wrote(self,
+     * bit);}.
+     */
     private void writeTouchWithoutLog() {
         MethodVisitor code = beginBarrier(Names.TOUCH, "I");
         Label outside = new Label();
@@ -429,7 +432,9 @@ final class Members {
         setBitAndEnd(code, Names.PLAIN, done);
     }
 
-    /** Generates {@code long next = ArrayLog.stored(self, self.turn, log); if (next != self.turn) self.turn = next;}. */
+    /**
+     * Generates {@code long next = ArrayLog.stored(self, self.turn, log); if (next != self.turn) self.turn = next;}.
+     */
     private void writeTurn() {
         MethodVisitor code = beginBarrier(Names.TURN, Names.LOG_DESCRIPTOR);
         Label done = new Label();
@@ -449,7 +454,9 @@ final class Members {
         endMethod(code, Opcodes.RETURN, 4, 4);
     }
 
-    /** Calls that method for the receiver. {@code log} is the local variable of the undo log; negative outside of calls. */
+    /**
+     * Calls that method for the receiver. {@code log} is the local variable of the undo log; negative outside of calls.
+     */
     static void callTurn(MethodVisitor code, String owner, int log) {
         code.visitVarInsn(Opcodes.ALOAD, 0);
         if (log < 0) {

@@ -91,13 +91,15 @@ final class Names {
     /** The prefix of the methods that replace method references. */
     static final String REFERENCE = Marks.PREFIX + "reference$";
 
-    /** The field that links an object to its <i>keeper</i>, the change tracker of the durable object that has it. */
+    /** The field that links an object to the change tracker of the durable object that has it. */
     static final String MARK = Marks.PREFIX + "mark";
     /** The static method that gives a new object its initial mark. */
     static final String BORN = Marks.PREFIX + "born";
-    /** The static method that notifies the keeper when a field that may lead to an untracked object is read. */
+    /** The static method that notifies the change tracker when a field that may lead to an untracked object is read. */
     static final String MET = Marks.PREFIX + "met";
-    /** The static methods that report an unlogged write: one to the keeper, and one to other threads' rollbacks. */
+    /**
+     * The static methods that report an unlogged write: one to the change tracker, and one to other threads' rollbacks.
+     */
     static final String WROTE = Marks.PREFIX + "wrote";
 
     /** The methods that write the non-final fields: one to the undo log, and one to a store. */

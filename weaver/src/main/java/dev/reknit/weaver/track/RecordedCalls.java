@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Redirects calls for the time, random values, and the default locale or zone to
- * {@link dev.reknit.runtime.journal.commands.InputHooks}, so that a replayed call gets the same values as the original. A static
- * call is replaced by another static call, and a no-argument constructor by one that takes a seed or a time. Method
- * references are redirected in the same way.
+ * {@link dev.reknit.runtime.journal.commands.InputHooks}, so that a replayed call gets the same values as the original.
+ * A static call is replaced by another static call, and a no-argument constructor by one that takes a seed or a time.
+ * Method references are redirected in the same way.
  */
 final class RecordedCalls extends MethodVisitor {
     /** The extra stack slots for a seed. */

@@ -29,8 +29,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Generates the members that implement {@link dev.reknit.runtime.encoding.types.Saveable}, for a durable class or a class of
- * its state.
+ * Generates the members that implement {@link dev.reknit.runtime.encoding.types.Saveable}, for a durable class or a
+ * class of its state.
  *
  * <p>Final and other fields are written separately, because only a constructor can assign the final ones. Recovery
  * reads the final fields by the generated constructor, or by {@code refill} if the object exists already, and the other

@@ -8,8 +8,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Passes each {@code SecureRandom} that code creates or reads from a field through
- * {@link dev.reknit.runtime.journal.commands.InputHooks}. Replacing the generator, not its calls, also covers libraries that it is
- * given to.
+ * {@link dev.reknit.runtime.journal.commands.InputHooks}. Replacing the generator, not its calls, also covers libraries
+ * that it is given to.
  */
 final class SecureRandoms extends MethodVisitor {
     private static final String TYPE = "java/security/SecureRandom";

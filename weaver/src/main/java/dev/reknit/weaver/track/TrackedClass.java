@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A class whose instances log the changes of their fields. Each state field is either <i>logged</i>, so that a barrier
  * writes its old value to the undo log, or <i>copied</i> for the rollback because code without barriers can use it.
- * {@link FieldChoice} decides that. The <i>keeper</i> is the change tracker of the durable object that contains an
- * instance, and the <i>mark</i> is the generated field that links the instance to it.
+ * {@link FieldChoice} decides that. The <i>mark</i> is the generated field that links an instance to the change tracker
+ * of the durable object that contains it.
  *
  * @param name the internal name
  * @param trackedSuperclass the internal name of the nearest tracked superclass; null if there is none
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param uncertain the names of the logged fields whose value may itself be an untracked object, such as an
  *     {@code Object} or a {@code List}. Reading such a field needs a barrier, so that a call can copy the value
  * @param reachingUntracked the names of the fields, logged or copied, through which code may reach an array or an
- *     untracked object at any depth. Reading such a field notifies the keeper, which must then compare that object
+ *     untracked object at any depth. Reading such a field notifies the tracker, which must then compare that object
  * @param copiedTransients the transient fields that code without barriers can use
  */
 public record TrackedClass(
@@ -100,8 +100,8 @@ public record TrackedClass(
     }
 
     /**
-     * Returns the bit that stands for a logged non-final field. The fields that other nests can write come first, because
-     * a later build knows only of those that they are logged. Beyond 32 fields, the bits repeat.
+     * Returns the bit that stands for a logged non-final field. The fields that other nests can write come first,
+     * because a later build knows only of those that they are logged. Beyond 32 fields, the bits repeat.
      */
     int bitOf(FieldModel field) {
         int before = 0;

@@ -81,7 +81,10 @@ class ArrayHoldersTest {
 
     private final Written written = new Written();
 
-    /** Runs an operation on a woven holder, and returns whether its keeper was notified that an array was obtained. */
+    /**
+     * Runs an operation on a woven holder, and returns whether its change tracker was notified that an array was
+     * obtained.
+     */
     private boolean isMet(String what) throws Exception {
         Class<?> type = new TrackedLoader(ArrayHoldersTest.class).loadClass(Holder.class.getName());
         Object holder = type.getConstructor().newInstance();

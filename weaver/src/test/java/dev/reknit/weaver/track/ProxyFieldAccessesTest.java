@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * For a replicated class, {@code new} returns a proxy without state (the <i>front</i>). The weaver therefore rejects
+ * For a replicated class, {@code new} returns a proxy without state. The weaver therefore rejects
  * access to its fields from outside the object, and rejects subclasses.
  */
 class ProxyFieldAccessesTest {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only provider of this artifact. Every library is optional, so an adapter is loaded only when a method declares
- * its type. The weaver knows the same types from {@code Parts.adapterArtifact}.
+ * its type. The weaver knows the same types from {@code Services.adapterArtifact}.
  */
 public final class AsyncResults implements ReactiveResult<Void> {
     @Override

@@ -7,7 +7,9 @@ import dev.reknit.runtime.store.StoreException;
 import java.sql.Driver;
 import java.util.List;
 
-/** The location of a store on the command line: a JDBC URL with the credentials, and the store's name after a {@code #}. */
+/**
+ * The location of a store on the command line: a JDBC URL with the credentials, and the store's name after a {@code #}.
+ */
 public final class StoreUrl {
     private final String url;
     private final String name;

@@ -17,8 +17,8 @@ final class Enlistment {
     }
 
     /**
-     * Returns whether a newly borrowed connection is enlisted: it then rejects {@code setAutoCommit(true)}. The pool may
-     * discard the connection after its transaction.
+     * Returns whether a newly borrowed connection is enlisted: it then rejects {@code setAutoCommit(true)}. The pool
+     * may discard the connection after its transaction.
      */
     static boolean isEnlisted(Connection borrowed) throws SQLException {
         if (isAutoCommit(borrowed)) {

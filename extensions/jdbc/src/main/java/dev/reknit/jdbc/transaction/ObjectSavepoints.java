@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before each statement that follows a change of objects, a {@link TransactionCounter} is raised. A rollback resets
  * the counter however it was sent, so the database knows which changes still have their rows. Wherever the application
- * may have set a savepoint, an {@link UndoPoint} is set under the current number. After a possible rollback, the counter
- * is read, and the objects return to the point with that number.
+ * may have set a savepoint, an {@link UndoPoint} is set under the current number. After a possible rollback, the
+ * counter is read, and the objects return to the point with that number.
  *
  * <p>Savepoints and rollbacks are possible in JDBC's methods for them, and in statements that report zero changed rows.
  * One can also hide in a procedure, or in a text with several statements. The next write of the counter or the commit

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a shared store lock and write its rows in the transaction of an atomic unit. If the unit has no transaction yet
- * and the application has one primary data source, this class begins the transaction, so that rows which the method writes
- * later commit with the objects. Thread-safe.
+ * and the application has one primary data source, this class begins the transaction, so that rows which the method
+ * writes later commit with the objects. Thread-safe.
  */
 public final class SharedStoreTransactions implements ApplicationTransactions {
     /**

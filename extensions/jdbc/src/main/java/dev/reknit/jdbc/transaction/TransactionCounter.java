@@ -41,9 +41,9 @@ sealed interface TransactionCounter {
      * A setting of PostgreSQL, which needs no privilege, no write and no snapshot. Its local value ends with the
      * transaction. A commit then uncovers the value of the session, and a rollback does not.
      *
-     * <p>{@code reset all} empties the setting, as a rollback to the start does. So the setting comes with a lock, which
-     * only the rollback releases. It is the weakest lock on a catalog that applications do not query; an advisory lock
-     * would need a snapshot.
+     * <p>{@code reset all} empties the setting, as a rollback to the start does. So the setting comes with a lock,
+     * which only the rollback releases. It is the weakest lock on a catalog that applications do not query; an advisory
+     * lock would need a snapshot.
      */
     final class Setting implements TransactionCounter {
         private static final String COMMITTED = " committed";

@@ -20,8 +20,8 @@ final class Allocations {
     }
 
     /**
-     * After a garbage collection, each access to {@link PartOwners} removes a batch of collected parts, which allocates.
-     * The parts of earlier tests would thus be charged to many consecutive calls.
+     * After a garbage collection, each access to {@link PartOwners} removes a batch of collected parts, which
+     * allocates. The parts of earlier tests would thus be charged to many consecutive calls.
      */
     private static void removeCollectedParts() {
         boolean mayHaveMore = PartOwners.isUsed();

@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The engines of an environment, one for each store, and the implementation of {@link Workflows}. A woven call arrives
- * from {@link WorkflowLayers}; {@code ServedWorkflow} begins its run, {@code Execution} replays and extends the history, and
- * {@code StepCall} handles each step. Thread-safe.
+ * from {@link WorkflowLayers}; {@code ServedWorkflow} begins its run, {@code Execution} replays and extends the
+ * history, and {@code StepCall} handles each step. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */

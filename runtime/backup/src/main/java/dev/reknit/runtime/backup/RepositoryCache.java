@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The finished manifests and the indexes of the packs of a remote repository, which a schedule keeps between its
- * backups so that it downloads only the new ones. Each is read again in its {@linkplain VerificationRotation turn}, so that damage is
- * found. Another process may have named a cached backup, so no deletion may rely on this cache.
+ * backups so that it downloads only the new ones. Each is read again in its {@linkplain VerificationRotation turn}, so
+ * that damage is found. Another process may have named a cached backup, so no deletion may rely on this cache.
  *
  * @hidden Internal; not part of the API.
  */

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class AtomicUnit extends HeldLocks {
     // A unit is driven from outside, in this order:
     // 1. AtomicGate creates it for an outermost atomic call, which will end it. A database that the call uses becomes
-    //    the outer transaction. If the thread is already in a database transaction, OuterTransactionScope creates the unit
-    //    instead. It then spans all calls until that transaction ends, and each of them counts as nested.
+    //    the outer transaction. If the thread is already in a database transaction, OuterTransactionScope creates the
+    //    unit instead. It then spans all calls until that transaction ends, and each of them counts as nested.
     // 2. Every atomic call begins with enter. A nested one that returns calls keptCall. One that throws calls
     //    rollBackStatements, and failedHalfway if its rows remain. Both then call leave. The call that ends the unit
     //    never leaves, so it still counts as running during the commit.

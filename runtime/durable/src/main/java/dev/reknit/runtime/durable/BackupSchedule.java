@@ -407,8 +407,8 @@ public final class BackupSchedule {
 
     /**
      * Protects the last backup from retention, by naming it, if it was ahead of the store when that was opened. For
-     * example, the store's volume was reverted to a snapshot, so the backup may be the only copy of the former state. A store that a
-     * restore or takeover has set back deliberately needs no such protection.
+     * example, the store's volume was reverted to a snapshot, so the backup may be the only copy of the former state. A
+     * store that a restore or takeover has set back deliberately needs no such protection.
      *
      * @param own the backups of this store; if there are none, those made of the same path on this host are examined
      */

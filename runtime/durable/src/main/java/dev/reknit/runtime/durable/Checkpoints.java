@@ -79,8 +79,8 @@ public final class Checkpoints {
     }
 
     /**
-     * As {@link #get(Class, Object)}, for the only object of a class that has no {@link dev.reknit.Key}. It has the same
-     * saved state as the object that {@code new} recovers, but all processes of a shared store can use it.
+     * As {@link #get(Class, Object)}, for the only object of a class that has no {@link dev.reknit.Key}. It has the
+     * same saved state as the object that {@code new} recovers, but all processes of a shared store can use it.
      *
      * <pre>{@code
      * Stock stock = Checkpoints.singleton(Stock.class);

@@ -22,13 +22,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point of a class that has {@link Redundant} on the class. The proxy (the <i>front</i>) and its replicas are
+ * The entry point of a class that has {@link Redundant} on the class. The proxy and its replicas are
  * all instances of that class; only the proxy has a value in the field {@code reknit$replicas}. The woven code
  * corresponds to:
  *
  * <pre>{@code
  * Ledger(String name) {
- *     if (GATE.isFront()) {
+ *     if (GATE.isProxy()) {
  *         super();
  *         reknit$replicas = GATE.construct(this, "(Ljava/lang/String;)V", new Object[] {name});
  *         return;
@@ -77,7 +77,7 @@ public final class ReplicaGate {
     }
 
     /**
-     * Returns whether the application called the current constructor, so that the new object is the proxy (front) and
+     * Returns whether the application called the current constructor, so that the new object is the proxy and
      * not a replica. Consumes {@link #replicaIsNext}, so that an object which the constructor creates in turn is a
      * proxy again.
      */

@@ -13,9 +13,9 @@
  *   <li>A part's <i>number</i> is its id within one durable object. Stored data refers to parts by their numbers.
  *   <li>A <i>scope</i> is one call of a checkpointed method, which can roll back its writes from the thread's undo log.
  *       Scopes nest, like savepoints. A <i>unit</i> is the transaction of an outermost atomic call.
- *   <li>A <i>keeper</i> is the change tracker of one durable object. It is notified of writes outside of scopes.
- *   <li>A <i>mark</i> is a field in each tracked part, with its number, the id of its keeper, and flags.
- *   <li>A part's <i>owner</i> is the keeper that numbered it last. A <i>sharer</i> is a former owner whose state may
+ *   <li>The <i>change tracker</i> of a durable object is notified of writes outside of scopes.
+ *   <li>A <i>mark</i> is a field in each tracked part, with its number, the id of its tracker, and flags.
+ *   <li>A part's <i>owner</i> is the tracker that numbered it last. A <i>sharer</i> is a former owner whose state may
  *       still contain the part.
  *   <li>The <i>journal</i> is a store's write-ahead log. A <i>redo record</i> holds the values that a call has changed;
  *       a <i>command</i> holds the call itself, which recovery runs again. Recovery skips a <i>void</i> record, which a

@@ -165,7 +165,7 @@ public final class ObjectLog {
                         name,
                         key,
                         List.of(),
-                        /* region= */ null,
+                        /* localeDefaults= */ null,
                         /* restoresTransients= */ false),
                 NO_CLASSES);
         needsMethodDeclaration = true;

@@ -38,7 +38,7 @@ final class Thing implements Tracked, Saveable, Marked {
         }
     }
 
-    /** Simulates a write that races with the start of watching, so that the keeper is not notified. */
+    /** Simulates a write that races with the start of watching, so that the change tracker is not notified. */
     void anyUnseen(@Nullable Object now) {
         any = now;
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Limits the number of concurrent attempts. Its {@link Permits} outlive the plan.
  *
  * <p>Without a free permit, a blocking attempt {@linkplain #park parks} its thread if {@code maxWait} is set, and is
- * otherwise rejected. An asynchronous one takes the detour to its {@link BulkheadLayer}, which {@linkplain #queue
+ * otherwise rejected. An asynchronous one takes the slow path to its {@link BulkheadLayer}, which {@linkplain #queue
  * queues} it. A <i>nested</i> attempt, one within an attempt of the same bulkhead, uses that attempt's permit. If it
  * may run beside others, it must <i>borrow</i> the permit, which only one can do at a time.
  *
@@ -152,7 +152,7 @@ final class BulkheadPolicy implements Policy {
 
     /**
      * Admits a nested first attempt without a permit of its own. Its ticket is {@code QUIET}, because it has nothing to
-     * release. An attempt that must borrow takes the detour to its layer instead.
+     * release. An attempt that must borrow takes the slow path to its layer instead.
      */
     long enterNested(long[] stack, Permits permits) {
         if (mustBorrow(stack, permits)) {

@@ -553,8 +553,8 @@ public final class Breaker implements ViewContributor {
     }
 
     /**
-     * Returns whether this breaker has created a rejection. Names are not unique, so each breaker has a copy of its name
-     * that only its own rejections refer to.
+     * Returns whether this breaker has created a rejection. Names are not unique, so each breaker has a copy of its
+     * name that only its own rejections refer to.
      */
     @SuppressWarnings("ReferenceEquality")
     boolean hasThrown(CircuitBreakerOpenException rejection) {

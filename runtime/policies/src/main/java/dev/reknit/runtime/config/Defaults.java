@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Supplies the attributes that an annotation leaves out: from a named configuration, else from {@code reknit/defaults}.
  * The runtime and the weaver share it.
  *
- * <p>A duration and its unit are separate attributes, but must not come from different places. A unit set here therefore
- * only interprets plain numbers under the same prefix, and the result is converted to the annotation's unit.
+ * <p>A duration and its unit are separate attributes, but must not come from different places. A unit set here
+ * therefore only interprets plain numbers under the same prefix, and the result is converted to the annotation's unit.
  *
  * @hidden Internal; not part of the API.
  */

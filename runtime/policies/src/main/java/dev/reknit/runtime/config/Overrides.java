@@ -350,7 +350,9 @@ public final class Overrides {
                         .anyMatch(keys -> settings.find(keys) != null);
     }
 
-    /** Applies only the keys that name this method or its class; returns null if one of them disables the annotation. */
+    /**
+     * Applies only the keys that name this method or its class; returns null if one of them disables the annotation.
+     */
     public <A extends Annotation> @Nullable A applyNamed(A annotation) {
         if (settings.isEmpty()) {
             return annotation;

@@ -191,8 +191,8 @@ record LocationParser(Path base, String home, boolean windows) {
     }
 
     /**
-     * Returns the path with {@code file:} and {@code ~} resolved. Throws for a {@link PathMistake} in a name that does not
-     * exist.
+     * Returns the path with {@code file:} and {@code ~} resolved. Throws for a {@link PathMistake} in a name that does
+     * not exist.
      */
     private Path interpreted(String value, String text) {
         String path = withHome(value, isFileUrl(text) ? ofFileUrl(value, text) : text);

@@ -51,8 +51,8 @@ final class GroupHealth {
     private volatile @Nullable SuccessRates rates;
 
     /**
-     * Whether the pool was last reported as failed. Unlike {@link #poolAvailability}, this changes neither with one call
-     * that every member refuses, nor with a successful probe of a member that fails its calls.
+     * Whether the pool was last reported as failed. Unlike {@link #poolAvailability}, this changes neither with one
+     * call that every member refuses, nor with a successful probe of a member that fails its calls.
      */
     @GuardedBy("this")
     private boolean reportedAsFailed;
@@ -259,7 +259,9 @@ final class GroupHealth {
         }
     }
 
-    /** Sets {@link #reportedAsFailed} to a value if the members are in that state, and returns whether it has changed. */
+    /**
+     * Sets {@link #reportedAsFailed} to a value if the members are in that state, and returns whether it has changed.
+     */
     private synchronized boolean updateReportedState(boolean failed, Roster roster) {
         if (reportedAsFailed == failed) {
             return false;

@@ -77,7 +77,7 @@ final class MemberRecord {
     /** The history of the instance's failures and recoveries. */
     final AvailabilityHistory availability;
 
-    /** The totals to which the lifeline contributes; null until it is registered. */
+    /** The totals to which the availability history contributes; null until it is registered. */
     volatile PoolAvailability.@Nullable Line line;
 
     /** Whether a stateful instance is out of date with respect to the other instances. */
@@ -135,7 +135,10 @@ final class MemberRecord {
         return discovered == member;
     }
 
-    /** Records in the lifeline that a call or the probes have failed, and publishes the meters that show this. */
+    /**
+     * Records in the availability history that a call or the probes have failed, and publishes the meters that show
+     * this.
+     */
     void recordOutage(long now) {
         availability.fails(now);
         PoolAvailability.Line counted = line;

@@ -7,7 +7,8 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 
 /**
- * Controls the members behind a {@link Redundant} field of one object. Changes last until the process ends. Thread-safe.
+ * Controls the members behind a {@link Redundant} field of one object. Changes last until the process ends.
+ * Thread-safe.
  *
  * <pre>{@code
  * Pool.of(mirror).drain("north");

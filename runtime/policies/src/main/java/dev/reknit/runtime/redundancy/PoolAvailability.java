@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The availability records ({@link AvailabilityHistory}s) of a redundant field and of its instances, summed by name over all
- * objects of the class. The totals survive the objects, and instances that leave and come back. Thread-safe.
+ * The {@linkplain AvailabilityHistory availability histories} of a redundant field and of its instances, summed by name
+ * over all objects of the class. The totals survive the objects, and instances that leave and come back. Thread-safe.
  */
 final class PoolAvailability {
     /** The maximum number of departed instances that are remembered. */
@@ -25,7 +25,9 @@ final class PoolAvailability {
     private final Set<String> absent = new LinkedHashSet<>();
     private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
 
-    /** One lifeline, which contributes to the totals until it is ended or its group is garbage collected. */
+    /**
+     * One availability history, which contributes to the totals until it is ended or its group is garbage collected.
+     */
     final class Line extends WeakReference<Object> {
         private final Subject subject;
         private final AvailabilityHistory availability;
@@ -38,7 +40,7 @@ final class PoolAvailability {
         }
 
         /**
-         * Publishes the meters to which this lifeline contributes. Must not be called under a lock, because exporters
+         * Publishes the meters to which this history contributes. Must not be called under a lock, because exporters
          * are notified.
          */
         void publishMeters() {
@@ -68,7 +70,7 @@ final class PoolAvailability {
         this.environment = environment;
     }
 
-    /** Adds a group's lifeline to the totals that are kept under the given name. */
+    /** Adds a group's availability history to the totals that are kept under the given name. */
     synchronized Line add(String name, Object group, AvailabilityHistory availability) {
         sweep();
         absent.remove(name);

@@ -83,7 +83,8 @@ final class PoolCall implements PooledMethod.Call, Layer {
      * Admits a first attempt to the fast path. Only a process that uses {@link AttemptMark}s needs to check.
      * {@link #call} undoes this after a success; on the slow path, the run takes the attempt over.
      *
-     * @throws SlowPathSignal which {@link #call} passes to {@link #failed}, so that the attempt is made on the slow path
+     * @throws SlowPathSignal which {@link #call} passes to {@link #failed}, so that the attempt is made on the slow
+     *     path
      */
     private void enterFirstAttempt() {
         if (AttemptMark.isUsed() && !path.firstAttempts().enter()) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * The metrics and the JMX bean of one redundant field. Each object that has the field has its own pool, a
  * {@link Group}; this class sums over those that have been called, and holds them weakly. Thread-safe.
  *
- * <p>A {@link AvailabilityHistory} records the failures and recoveries of one pool or member. {@link PoolAvailability} adds them up
- * by name, and {@link #lifetimes} reports the totals.
+ * <p>An {@link AvailabilityHistory} records the failures and recoveries of one pool or member. {@link PoolAvailability}
+ * adds them up by name, and {@link #lifetimes} reports the totals.
  */
 final class PoolMonitoring implements Managed, PoolMXBean, ViewContributor, Lifetimes.Observed {
     private final Environment environment;
@@ -135,14 +135,14 @@ final class PoolMonitoring implements Managed, PoolMXBean, ViewContributor, Life
         return meters.subject() + "/" + record.name();
     }
 
-    /** Adds the lifeline of a group as a whole to the totals, and returns its registration. */
+    /** Adds the availability history of a group as a whole to the totals, and returns its registration. */
     PoolAvailability.Line addPoolAvailability(Group group, AvailabilityHistory whole) {
         return lifelines.add(meters.subject(), group, whole);
     }
 
     /**
-     * Adds the lifelines of the members that have joined a group, and ends those of the members that have left. Also
-     * notifies the group's {@link Routing} of the members that have left.
+     * Adds the availability histories of the members that have joined a group, and ends those of the members that have
+     * left. Also notifies the group's {@link Routing} of the members that have left.
      */
     void rosterChanged(Group group, Roster after, @Nullable Roster before) {
         Set<MemberRecord> left = new HashSet<>(before == null ? List.of() : before.records());

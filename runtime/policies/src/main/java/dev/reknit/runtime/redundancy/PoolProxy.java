@@ -58,7 +58,7 @@ public abstract class PoolProxy {
      * with a method of the interface.
      *
      * @throws SlowPathSignal if the call must leave the fast path, to check the attempt marks first; the generated
-     *     method passes the detour to {@link #failed}
+     *     method passes the signal to {@link #failed}
      */
     protected final Object reknit$instance(Object slot) {
         FirstAttempts attempts = firstAttempts(slot);

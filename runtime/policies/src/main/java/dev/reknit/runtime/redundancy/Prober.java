@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Four flags of a {@link MemberRecord} show the progress. A new member becomes {@code listed} and {@code starting},
- * and {@code probed} with its first result. It is {@code down} while its pulse says so, and <i>up</i> if it is neither
- * starting nor down.
+ * and {@code probed} with its first result. It is {@code down} while its {@link ProbeState} says so, and <i>up</i> if
+ * it is neither starting nor down.
  */
 final class Prober {
     /**

@@ -18,10 +18,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the class file of a {@link PoolProxy} subclass, and loads it as a hidden class next to the class that declares the
- * field. {@link PoolProxy} shows the form of the generated code. The bytecode is written by hand, because the runtime has
- * no class file library and only about a dozen instructions are needed. Trailing comments name the items of the class
- * file as chapter 4 of the JVM specification does.
+ * Writes the class file of a {@link PoolProxy} subclass, and loads it as a hidden class next to the class that declares
+ * the field. {@link PoolProxy} shows the form of the generated code. The bytecode is written by hand, because the
+ * runtime has no class file library and only about a dozen instructions are needed. Trailing comments name the items of
+ * the class file as chapter 4 of the JVM specification does.
  */
 final class ProxyWriter {
     private static final String FRONT = PoolProxy.class.getName().replace('.', '/');

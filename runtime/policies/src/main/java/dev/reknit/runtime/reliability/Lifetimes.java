@@ -63,7 +63,7 @@ public record Lifetimes(
     }
 
     /**
-     * Converts the tally of a lifeline.
+     * Converts the tally of an availability history.
      *
      * @hidden Internal; not part of the API.
      */

@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
  * use by several threads.
  *
  * <p>The storage consists of numbered <i>cells</i>. Each <i>register</i>, the Paxos state of one name, has a cell. One
- * more cell has the {@link MemberMetadata}: the list of the registers, the {@link Membership} as this member knows it, and its
- * <i>incarnation</i>. That is a random id, which an empty store gets from the request {@code ENLIST}. A membership
- * lists incarnations, so a store that was wiped, and has forgotten its promises, no longer votes.
+ * more cell has the {@link MemberMetadata}: the list of the registers, the {@link Membership} as this member knows it,
+ * and its <i>incarnation</i>. That is a random id, which an empty store gets from the request {@code ENLIST}. A
+ * membership lists incarnations, so a store that was wiped, and has forgotten its promises, no longer votes.
  */
 final class Acceptor {
     static final int MAX_NAMES = 10_000;
 
-    /** The cell that holds the member's {@link MemberMetadata}. Every register has a cell with a random positive number. */
+    /**
+     * The cell that holds the member's {@link MemberMetadata}. Every register has a cell with a random positive number.
+     */
     private static final long ROLL = 0;
 
     /** The result of an attempt that has changed the store, or has lost a race to change it. */
@@ -52,8 +54,8 @@ final class Acceptor {
 
     /**
      * Compares the sender's membership with the member's own, and then serves the request. Memberships are ordered by
-     * their <i>epoch</i>. An attempt changes the roll at most once, and then returns {@link #TRY_AGAIN} (null), so that
-     * the next one reads the new roll.
+     * their <i>epoch</i>. An attempt changes the metadata at most once, and then returns {@link #TRY_AGAIN} (null), so
+     * that the next one reads the new metadata.
      */
     private @Nullable Reply attempt(Request request) throws IOException {
         StoredRoll stored = readRoll();
@@ -67,14 +69,15 @@ final class Acceptor {
             return replaceMetadata(stored, new MemberMetadata(randomId(), ours, metadata.cells()));
         }
         if (!theirs.exists()) {
-            // A sender without a membership gets only the roll, from which it learns the incarnation and the members.
+            // A sender without a membership gets only the metadata, from which it learns the incarnation and the
+            // members.
             return Reply.of(Verdict.GRANTED, metadata);
         }
         if (ours.exists() && ours.quorum() != theirs.quorum()) {
             return Reply.stranger(metadata, "it belongs to another quorum");
         }
         if (ours.epoch() > theirs.epoch()) {
-            return Reply.of(Verdict.OVERTAKEN, metadata); // The sender learns the newer membership from the roll.
+            return Reply.of(Verdict.OVERTAKEN, metadata); // The sender learns the newer membership from the metadata.
         }
         boolean isMember = theirs.has(metadata.incarnation());
         // A member adopts a newer membership. So does a removed one, which then redirects senders with its address. A
@@ -150,7 +153,7 @@ final class Acceptor {
         return known;
     }
 
-    /** Tries to replace the roll. The next attempt finds out whether this or a concurrent change has won. */
+    /** Tries to replace the metadata. The next attempt finds out whether this or a concurrent change has won. */
     private @Nullable Reply replaceMetadata(StoredRoll before, MemberMetadata next) throws IOException {
         boolean unused = store.replace(ROLL, before.bytes, next.bytes());
         return TRY_AGAIN;

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A <i>register</i> is a named value that each member stores. The <i>epoch</i> numbers the memberships, a
  * <i>place</i> is a member's address, and the <i>seeds</i> are the places that the user has named. A request that gets
  * no majority throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout. Each reply
- * has the member's {@link MemberMetadata}: its random id (<i>incarnation</i>), its membership, and the names of its registers
- * (the keys of {@code cells()}).
+ * has the member's {@link MemberMetadata}: its random id (<i>incarnation</i>), its membership, and the names of its
+ * registers (the keys of {@code cells()}).
  *
  * <p>Never blocks. Safe for use by several threads.
  *

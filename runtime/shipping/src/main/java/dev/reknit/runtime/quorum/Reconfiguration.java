@@ -26,10 +26,10 @@ import java.util.stream.Collectors;
  *   <li>The new membership is decided, and sent to a majority of its members.
  * </ol>
  *
- * <p>A wiped store rejoins as a new member at the same address. Each reply has the member's {@link MemberMetadata}, with its id
- * and the membership that it knows. {@code ENLIST} gives a store its id (<i>incarnation</i>). {@code DESCRIBE} asks for
- * the roll, and announces the membership of the request, unless that is {@code NONE}. A <i>place</i> is the address of
- * a store.
+ * <p>A wiped store rejoins as a new member at the same address. Each reply has the member's {@link MemberMetadata},
+ * with its id and the membership that it knows. {@code ENLIST} gives a store its id (<i>incarnation</i>).
+ * {@code DESCRIBE} asks for the metadata, and announces the membership of the request, unless that is {@code NONE}. A
+ * <i>place</i> is the address of a store.
  */
 final class Reconfiguration {
     static final String REGISTER = "members";

@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * not have this right, and must stop. Only one thread begins terms; any thread may confirm them.
  *
  * <p>A <i>term</i> is one holder's period of shipping; see {@link Terms}. Its <i>token</i> is its sequence number, and
- * its <i>claim</i> a random id, by which the store's {@link ShippingGrantFile} recognizes the term as its own. The <i>guard</i>
- * describes the quorum lease that the holder needs, if any. A {@link History} is one line of a store's journal; a
- * restore or a takeover branches off a new one. A term is <i>lost</i> if the site shows only its token.
+ * its <i>claim</i> a random id, by which the store's {@link ShippingGrantFile} recognizes the term as its own. The
+ * <i>guard</i> describes the quorum lease that the holder needs, if any. A {@link History} is one line of a store's
+ * journal; a restore or a takeover branches off a new one. A term is <i>lost</i> if the site shows only its token.
  * Throughout, {@code last} is the last term at the site, and {@code index} the newest list of the files there.
  *
- * <p>A restore records in the ticket how far it has <i>seen</i> each history, and so which records it abandons on
+ * <p>A restore records in the grant file how far it has <i>seen</i> each history, and so which records it abandons on
  * purpose. {@code seen()} is null after a restore by an earlier release, which counts as having seen everything.
  *
  * <p>{@link #begin} creates the next term after three checks:
@@ -100,7 +100,7 @@ final class ShippingGrant {
     private long abandonedUpTo;
 
     /**
-     * Creates the tenure of a store that was just opened, without contacting the site.
+     * Creates the shipping grant of a store that was just opened, without contacting the site.
      *
      * @param position the end of its log
      */
@@ -120,7 +120,7 @@ final class ShippingGrant {
         if (isRestored() && !shippingGrantFile.ending().isEmpty()) {
             shippingGrantFile = ShippingGrantFile.NONE.withSeen(shippingGrantFile.seen()); // The store that had to stop has been replaced.
         }
-        if (!shippingGrantFile.ending().isEmpty()) { // The ticket says why the store has stopped permanently.
+        if (!shippingGrantFile.ending().isEmpty()) { // The grant file says why the store has stopped permanently.
             throw new StoreFailedException(shippingGrantFile.ending(), null);
         }
         if (!isNew()) {
@@ -286,7 +286,8 @@ final class ShippingGrant {
 
     /** Returns whether the site has this store, in a history that a restore has replaced with the store's own. */
     private boolean supersedesTheSite(Download download, Manifest index) throws IOException {
-        // The ticket names the folder's former history, even if an interrupted restore has deleted the history files.
+        // The grant file names the folder's former history, even if an interrupted restore has deleted the history
+        // files.
         boolean wasInThisFolder = isRestored() && index.history().id() == shippingGrantFile().history();
         return (wasInThisFolder || history.supersedes(index.history())) && isSameStore(download, index);
     }
@@ -363,7 +364,7 @@ final class ShippingGrant {
         shipped(siteEnd, state == null ? 0 : state.millis());
     }
 
-    /** Takes the history from the site if the folder's own is unknown, and the ticket names that of the site. */
+    /** Takes the history from the site if the folder's own is unknown, and the grant file names that of the site. */
     private void adoptHistoryIfUnknown(Manifest index) throws IOException {
         if (History.isUnknown(folder) && index.history().id() == shippingGrantFile().history()) {
             history = index.history();
@@ -401,14 +402,14 @@ final class ShippingGrant {
 
     /**
      * Returns whether the last term may belong to a process that runs on a copy of this folder, since a copy has the
-     * same ticket. The last holder is known to be gone if it used this very folder, which this process has locked, or
-     * if it needed the lease that this process now holds.
+     * same grant file. The last holder is known to be gone if it used this very folder, which this process has locked,
+     * or if it needed the lease that this process now holds.
      */
     private boolean mayBelongToAnotherProcess(Term last) throws IOException {
         boolean isOwnAttempt = shippingGrantFile().owns(last) && last.token() > shippingGrantFile().token();
         boolean isExcludedByLease = guard.exists() && last.guard().exists();
-        // A running store ships only in a term that it has begun and recorded in its ticket, so neither in that of a
-        // takeover nor in a mere attempt.
+        // A running store ships only in a term that it has begun and recorded in its grant file, so neither in that of
+        // a takeover nor in a mere attempt.
         if (last.isTakeover() || isOwnAttempt || isExcludedByLease) {
             return false;
         }
@@ -498,7 +499,7 @@ final class ShippingGrant {
         return true;
     }
 
-    /** Records in the ticket that another holder has displaced this store, and returns the exception. */
+    /** Records in the grant file that another holder has displaced this store, and returns the exception. */
     private StoreFailedException takenOver(Term by) {
         String why = refusals.whyTakenOver(by);
         try {
@@ -555,7 +556,7 @@ final class ShippingGrant {
         shipped(/* position= */ 0, /* millis= */ 0);
     }
 
-    // ---- The ticket
+    // ---- The grant file
 
     /** Durably records that an erasure begins, so that it reaches the site even if the process ends first. */
     synchronized void beginErasure() throws IOException {

@@ -61,7 +61,7 @@ record ShippingGrantFile(
         return new ShippingGrantFile(token, site, last, resumedAt, ending, history, hasUnshippedErasure, seen);
     }
 
-    /** Returns the ticket for a term that this store has obtained. */
+    /** Returns the grant file for a term that this store has obtained. */
     ShippingGrantFile holding(Terms.Term term, Site at, History shipped) {
         return new ShippingGrantFile(
                         term.token(),
@@ -75,7 +75,9 @@ record ShippingGrantFile(
                 .claiming(term.claim());
     }
 
-    /** Returns the ticket of a store that was opened at a position. The lowest position since the last term counts. */
+    /**
+     * Returns the grant file of a store that was opened at a position. The lowest position since the last term counts.
+     */
     ShippingGrantFile resumed(long position) {
         return new ShippingGrantFile(
                 token, site, claims, Math.min(resumedAt, position), ending, history, hasUnshippedErasure, seen);

@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The <i>site</i> is the storage to which the <i>primary</i> ships its store, and the repositories with its backups;
  * each of these is a <i>cargo</i>. It retains several states of the store, called <i>generations</i>, each of which
  * begins with an <i>index</i> of the files. The primary ships during a {@linkplain Terms term}, whose number is its
- * <i>token</i>, and writes a heartbeat meanwhile. A {@link ShippingGrantFile} in the primary's folder says which terms are its
- * own. A term's <i>guard</i> names the quorum whose lease the primary needs, if any. A takeover has these steps:
+ * <i>token</i>, and writes a heartbeat meanwhile. A {@link ShippingGrantFile} in the primary's folder says which terms
+ * are its own. A term's <i>guard</i> names the quorum whose lease the primary needs, if any. A takeover has these
+ * steps:
  *
  * <ol>
  *   <li>It fetches and checks the store, and acquires the lease from the quorum if the primary needed one.
@@ -412,7 +413,7 @@ public final class Standby implements AutoCloseable {
         publishTakeover(term, state, history);
         history.saveIn(folder);
         copyHolderMetadata(folder, term, state);
-        // The new ticket makes the takeover's term the folder's own, so that the store may ship to this site.
+        // The new grant file makes the takeover's term the folder's own, so that the store may ship to this site.
         ShippingGrantFile.NONE.holding(term, site, history).saveIn(folder);
         release(folder);
     }

@@ -64,8 +64,8 @@ public final class ArrayLog {
     }
 
     /**
-     * Called by an object with array fields after it has written an element. Outside of calls, it is called only on entry
-     * to such a method. Returns the object's new turn.
+     * Called by an object with array fields after it has written an element. Outside of calls, it is called only on
+     * entry to such a method. Returns the object's new turn.
      */
     public static long stored(Object writer, long turn, @Nullable UndoLog log) {
         return ThreadWrites.OfArray.stored(writer, turn, log);
@@ -104,7 +104,10 @@ public final class ArrayLog {
         }
     }
 
-    /** Called before a stream reads the array. It logs as {@link #all(Object, UndoLog)} does, since stored hashes include that entry. */
+    /**
+     * Called before a stream reads the array. It logs as {@link #all(Object, UndoLog)} does, since stored hashes
+     * include that entry.
+     */
     public static void reading(@Nullable Object array, UndoLog log) {
         if (array == null || !array.getClass().isArray() || Array.getLength(array) == 0) {
             return;

@@ -18,25 +18,26 @@ import org.jspecify.annotations.Nullable;
  * <h2>The life of a tracked object</h2>
  *
  * <ol>
- *   <li>When the object is saved or loaded, {@link #takeOver} gives it a number and <i>watches</i> it. The keeper is
+ *   <li>When the object is saved or loaded, {@link #takeOver} gives it a number and <i>watches</i> it. The tracker is
  *       now its <i>owner</i>.
  *   <li>On the first write, the woven write barrier calls {@link #written(Marked)}. That ends the watch, so later
  *       writes cost nothing, and notifies the owner by {@link #notified(Marked)}.
  *   <li>The next checkpoint saves the object, and {@link #keep} watches it again.
- *   <li>If another keeper takes the object over, the former owner cannot know at once whether its own state still
+ *   <li>If another tracker takes the object over, the former owner cannot know at once whether its own state still
  *       refers to it. It stays a {@linkplain Sharers sharer}, keeps its number, and is notified by
  *       {@link #sharedWritten} until it has searched its state and {@linkplain #release released} the object.
- *   <li>When the keeper's state will not be saved again, it is the <i>final state</i>, and {@link #noteInFinalState}
- *       flags its objects. Once the keeper is {@linkplain #retire retired} or garbage collected, they are
+ *   <li>When the tracker's state will not be saved again, it is the <i>final state</i>, and {@link #noteInFinalState}
+ *       flags its objects. Once the tracker is {@linkplain #retire retired} or garbage collected, they are
  *       {@link Orphans}: a write causes a warning, because nothing will save it.
  * </ol>
  *
  * <h2>Notifications</h2>
  *
- * <p>Woven code and tracked collections call the static methods, which find the keepers and invoke their callbacks:
+ * <p>Woven code and tracked collections call the static methods, which find the trackers and invoke their callbacks:
  *
  * <ul>
- *   <li>{@code written} reports a write. The callback is {@code told}, or {@code sharedWritten} for a shared object.
+ *   <li>{@code written} reports a write. The callback is {@code notified}, or {@code sharedWritten} for a shared
+ *       object.
  *   <li>{@code met} reports an <i>exposure</i>: code has obtained an untracked object, such as a date, and can change
  *       it unnoticed. The callback is {@code handedOut}. For a single element, collections call {@code met}
  *       through a filter, which is {@code handingOut} outside a scope, and {@code reading} within one.
@@ -47,14 +48,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Each tracked object has a {@code long} field, its {@linkplain Marked mark}:
  *
  * <pre>
- * | WATCHED | REPORTS_EXPOSURE | SHARED | IN_FINAL_STATE | keeper id: 25 bits | number: 35 bits, 0 for none |
+ * | WATCHED | REPORTS_EXPOSURE | SHARED | IN_FINAL_STATE | tracker id: 25 bits | number: 35 bits, 0 for none |
  * </pre>
  *
  * <p>The object's <i>number</i> is encoded in two steps, so that a mark which is not valid decodes to no number:
  *
  * <ol>
- *   <li>A <i>claim</i> is the keeper's id, and the number XOR the keeper's {@code salt}. That invalidates the marks of
- *       an earlier keeper with the same id. {@link #claimFor} encodes a claim, and {@link #numberIn} decodes it.
+ *   <li>A <i>claim</i> is the tracker's id, and the number XOR the tracker's {@code salt}. That invalidates the marks
+ *       of an earlier tracker with the same id. {@link #claimFor} encodes a claim, and {@link #numberIn} decodes it.
  *   <li>A <i>mark</i> is the flags, and the owner's claim XOR the object's identity hash. That invalidates a mark that
  *       reflection has copied to another object. {@link #markFor} encodes a mark, and {@link #claimIn} decodes it.
  * </ol>
@@ -72,7 +73,7 @@ public abstract class ChangeTracker {
     /** The next write is reported. This is the sign bit, so a write barrier only tests whether the mark is negative. */
     private static final long WATCHED = Long.MIN_VALUE;
 
-    /** The keeper is notified when the object hands out an untracked object; see {@link #met(Marked, Object)}. */
+    /** The tracker is notified when the object hands out an untracked object; see {@link #met(Marked, Object)}. */
     private static final long REPORTS_EXPOSURE = WATCHED >>> 1;
 
     /** The object may have sharers. */
@@ -85,22 +86,22 @@ public abstract class ChangeTracker {
     private static final int FLAG_BITS = 4;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-    /** The highest keeper id, and the mask that makes an id from the counter {@code LAST}. */
+    /** The highest tracker id, and the mask that makes an id from the counter {@code LAST}. */
     static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
 
-    /** The mark of a collection that a woven library has created. No keeper gets the highest id. */
+    /** The mark of a collection that a woven library has created. No tracker gets the highest id. */
     static final long OF_LIBRARY = KEEPERS << NUMBER_BITS;
 
-    /** The mark of a collection that was created for a transient field. No keeper gets this id either. */
+    /** The mark of a collection that was created for a transient field. No tracker gets this id either. */
     static final long OF_TRANSIENT = (KEEPERS - 1) << NUMBER_BITS;
 
-    /** Counts the keepers that were ever created. Beyond {@link #KEEPERS}, ids are reused. */
+    /** Counts the trackers that were ever created. Beyond {@link #KEEPERS}, ids are reused. */
     static final AtomicLong LAST = new AtomicLong();
 
-    /** The highest number that any keeper has assigned. */
+    /** The highest number that any tracker has assigned. */
     private static final AtomicLong HIGHEST_NUMBER = new AtomicLong();
 
-    /** The keepers in use, by id. */
+    /** The trackers in use, by id. */
     private static final Map<Long, Reference> BY_ID = new ConcurrentHashMap<>();
 
     private static final ReferenceQueue<ChangeTracker> COLLECTED = new ReferenceQueue<>();
@@ -126,39 +127,39 @@ public abstract class ChangeTracker {
         }
     }
 
-    /** Unique among the keepers in use. Each load of an object consumes an id, so the ids eventually wrap around. */
+    /** Unique among the trackers in use. Each load of an object consumes an id, so the ids eventually wrap around. */
     private final long id;
 
-    /** Differs after each wraparound, so that an earlier keeper's number decodes to far beyond the highest one. */
+    /** Differs after each wraparound, so that an earlier tracker's number decodes to far beyond the highest one. */
     private final long salt;
 
-    /** The highest number that this keeper has assigned. */
+    /** The highest number that this tracker has assigned. */
     private long highestNumber;
 
     /**
-     * Caches the id of one keeper that no longer exists, so that its objects can be claimed without a lookup; 0 if no
+     * Caches the id of one tracker that no longer exists, so that its objects can be claimed without a lookup; 0 if no
      * id is cached.
      */
     private long goneKeeperId;
 
-    /** Whether this keeper has become a sharer of an object that has no mark, such as an array. */
+    /** Whether this tracker has become a sharer of an object that has no mark, such as an array. */
     private volatile boolean sharesUnmarked;
 
-    /** Creates a keeper that tracks no objects. */
+    /** Creates a tracker that tracks no objects. */
     protected ChangeTracker() {
         for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
             BY_ID.remove(((Reference) each).id, each);
         }
         long count = register();
         id = count & KEEPERS;
-        if (count > KEEPERS) { // The id is reused, so forget what is known about its earlier keeper.
+        if (count > KEEPERS) { // The id is reused, so forget what is known about its earlier tracker.
             Orphans.setSearched(id, false);
         }
         long wraparounds = count / (KEEPERS + 1);
         salt = Long.reverse(wraparounds) >>> (Long.SIZE - NUMBER_BITS); // Fills the highest bits of a number first.
     }
 
-    /** Registers this keeper under the next free id, and returns the count that yields it. */
+    /** Registers this tracker under the next free id, and returns the count that yields it. */
     private long register() {
         while (true) {
             long count = LAST.incrementAndGet();
@@ -173,20 +174,20 @@ public abstract class ChangeTracker {
 
     // ---- numbering and watching objects
 
-    /** Returns whether this keeper is the owner of an object. */
+    /** Returns whether this tracker is the owner of an object. */
     public final boolean keeps(Marked object) {
         return ownerId(object) == id;
     }
 
     /**
-     * Returns the keeper whose mark an object carries, or null if no live keeper has marked it. The object is a part of
-     * that keeper's state, or was created in a call on that state and may have become a part.
+     * Returns the tracker whose mark an object carries, or null if no live tracker has marked it. The object is a part
+     * of that tracker's state, or was created in a call on that state and may have become a part.
      */
     public static @Nullable ChangeTracker of(Object object) {
         return object instanceof Marked marked ? find(ownerId(marked)) : null;
     }
 
-    /** Returns the number that this keeper gave to an object, as its owner or a sharer; 0 if it gave none. */
+    /** Returns the number that this tracker gave to an object, as its owner or a sharer; 0 if it gave none. */
     public final long number(Marked object) {
         long mark = object.reknit$mark();
         long claim = claimIn(object, mark);
@@ -198,7 +199,7 @@ public abstract class ChangeTracker {
         }
     }
 
-    /** Returns this keeper's claim as the owner or a sharer; 0 if it is neither. The caller holds the mark's lock. */
+    /** Returns this tracker's claim as the owner or a sharer; 0 if it is neither. The caller holds the mark's lock. */
     final long claimOn(Marked object) {
         return keeps(object) ? ownersClaim(object) : Sharers.claim(object, id);
     }
@@ -207,7 +208,7 @@ public abstract class ChangeTracker {
         return id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
     }
 
-    /** Returns the number in a claim; 0 if the claim has none, or this keeper cannot have issued it. */
+    /** Returns the number in a claim; 0 if the claim has none, or this tracker cannot have issued it. */
     final long numberIn(long claim) {
         long number = (claim & NUMBER_MASK) ^ salt; // A claim without a number yields the salt itself.
         return trackerId(claim) == id && number != salt && number <= highestNumber ? number : 0;
@@ -216,14 +217,14 @@ public abstract class ChangeTracker {
     /**
      * Assigns a number to an object, or 0 for none yet, and starts watching it. A sharer only renews the watch.
      *
-     * @return false if another live keeper has numbered the object, or the mark cannot hold the number
+     * @return false if another live tracker has numbered the object, or the mark cannot hold the number
      */
     public final boolean keep(Marked object, long number) {
         return assignClaim(object, number, /* takesOver= */ false);
     }
 
     /**
-     * As {@link #keep}, but takes the object from another keeper if both {@linkplain #allowsTakeover allow} that. The
+     * As {@link #keep}, but takes the object from another tracker if both {@linkplain #allowsTakeover allow} that. The
      * former owner becomes a sharer, unless it is closed.
      */
     public final boolean takeOver(Marked object, long number) {
@@ -267,7 +268,7 @@ public abstract class ChangeTracker {
         return number <= NUMBER_MASK && number != salt && (markFor(object, claim) & NUMBER_MASK) != 0;
     }
 
-    /** Renews the watch on another keeper's object. Returns false unless this keeper shares it with this claim. */
+    /** Renews the watch on another tracker's object. Returns false unless this tracker shares it with this claim. */
     private boolean watchAsSharer(Marked object, long mark, long claim) {
         boolean isSharer = has(mark, SHARED) && Sharers.claim(object, id) == claim;
         if (isSharer) {
@@ -277,7 +278,7 @@ public abstract class ChangeTracker {
     }
 
     /**
-     * Returns the keeper that a claim identifies, provided that it is another keeper, is in use, and has assigned a
+     * Returns the tracker that a claim identifies, provided that it is another tracker, is in use, and has assigned a
      * number to the object; otherwise returns null.
      */
     private @Nullable ChangeTracker otherOwner(long claim) {
@@ -330,7 +331,7 @@ public abstract class ChangeTracker {
         }
     }
 
-    /** Reports a write to an object whose keeper is gone, unless the object is known to have left the state. */
+    /** Reports a write to an object whose tracker is gone, unless the object is known to have left the state. */
     private static void reportOrphan(Marked object, long mark) {
         long claim = claimIn(object, mark);
         if (!wasIssued(claim)) {
@@ -343,7 +344,9 @@ public abstract class ChangeTracker {
         }
     }
 
-    /** Returns whether any keeper can have issued a claim. A mark that reflection has copied decodes to random bits. */
+    /**
+     * Returns whether any tracker can have issued a claim. A mark that reflection has copied decodes to random bits.
+     */
     private static boolean wasIssued(long claim) {
         long last = LAST.get();
         return last > KEEPERS || (trackerId(claim) <= last && (claim & NUMBER_MASK) <= HIGHEST_NUMBER.get());
@@ -353,7 +356,7 @@ public abstract class ChangeTracker {
      * Like {@link #written(Marked)}, for woven code. A write to an object that the running replayable call has created
      * is not reported, because recovery replays it.
      *
-     * @param known whether an open scope logs this write; if so, the keeper is not notified
+     * @param known whether an open scope logs this write; if so, the tracker is not notified
      */
     public static void written(Marked object, boolean known) {
         UndoLog log = UndoLog.current();
@@ -379,7 +382,7 @@ public abstract class ChangeTracker {
 
     /**
      * Reports that a rollback has left a hash table in an iteration order that replaying the committed calls would not
-     * produce. If the table belongs to another state, its keeper is {@linkplain #rollingBack notified of the change}
+     * produce. If the table belongs to another state, its tracker is {@linkplain #rollingBack notified of the change}
      * anyway.
      */
     public static void reordered(Marked table) {
@@ -431,7 +434,7 @@ public abstract class ChangeTracker {
     }
 
     /**
-     * Like {@link #handingOut}, but within a scope. The keeper is notified only if this thread has no call open on the
+     * Like {@link #handingOut}, but within a scope. The tracker is notified only if this thread has no call open on the
      * durable object that contains the holder.
      */
     public static void reading(Marked holder, @Nullable Object part) {
@@ -448,8 +451,8 @@ public abstract class ChangeTracker {
     }
 
     /**
-     * A quick test: the holder reports exposure, and its owner is not the keeper of the running call. That keeper's id
-     * is in the mark that the call gives to new objects, {@link UndoLog#initialMark()}.
+     * A quick test: the holder reports exposure, and its owner is not the tracker of the running call. That tracker's
+     * id is in the mark that the call gives to new objects, {@link UndoLog#initialMark()}.
      */
     private static boolean mayBelongToOtherState(Marked holder) {
         long mark = holder.reknit$mark();
@@ -466,7 +469,8 @@ public abstract class ChangeTracker {
     // ---- writes that a scope has made to the state of another durable object
 
     /**
-     * Notifies the keepers of changed objects that belong to a state on which this thread has no scope. Does not throw.
+     * Notifies the trackers of changed objects that belong to a state on which this thread has no scope. Does not
+     * throw.
      *
      * @param from the position of the first log entry to consider
      */
@@ -494,12 +498,12 @@ public abstract class ChangeTracker {
         }
     }
 
-    // ---- sharing objects with other keepers
+    // ---- sharing objects with other trackers
 
     /**
-     * Makes this keeper a sharer without a number, if another keeper owns an object.
+     * Makes this tracker a sharer without a number, if another tracker owns an object.
      *
-     * @return whether another keeper owns the object
+     * @return whether another tracker owns the object
      */
     public final boolean share(Marked object) {
         synchronized (markLock(object)) {
@@ -513,7 +517,7 @@ public abstract class ChangeTracker {
         }
     }
 
-    /** Returns whether the state of another keeper may contain an object of this keeper's state. */
+    /** Returns whether the state of another tracker may contain an object of this tracker's state. */
     public final boolean sharesWithOthers(Object part) {
         return mayBeShared(part) && sharersAndOwner(part).stream().anyMatch(each -> each != this);
     }
@@ -523,7 +527,7 @@ public abstract class ChangeTracker {
     }
 
     /**
-     * Registers this keeper and the other keepers of a holder as sharers of an unmarked object within that holder.
+     * Registers this tracker and the other trackers of a holder as sharers of an unmarked object within that holder.
      *
      * @return false if all of them were registered already
      */
@@ -543,7 +547,7 @@ public abstract class ChangeTracker {
         return added;
     }
 
-    /** Releases an object that the state no longer refers to. If this keeper owns it, a sharer becomes the owner. */
+    /** Releases an object that the state no longer refers to. If this tracker owns it, a sharer becomes the owner. */
     public final void release(Object part) {
         synchronized (markLock(part)) {
             boolean isShared = Sharers.remove(part, id); // Whether other sharers remain.
@@ -599,7 +603,7 @@ public abstract class ChangeTracker {
     }
 
     /**
-     * Notifies the other keepers whose states may contain an object, after a call on this keeper's state has changed
+     * Notifies the other trackers whose states may contain an object, after a call on this tracker's state has changed
      * it.
      */
     public final void notifyOthers(Object part) {
@@ -624,11 +628,11 @@ public abstract class ChangeTracker {
         }
     }
 
-    // ---- the end of a keeper
+    // ---- the end of a tracker
 
     /**
-     * Notes that an object of this keeper is in a state that will not be saved again. The mark records this, because
-     * the object may outlive the keeper.
+     * Notes that an object of this tracker is in a state that will not be saved again. The mark records this, because
+     * the object may outlive the tracker.
      */
     public final void noteInFinalState(Marked object) {
         synchronized (markLock(object)) {
@@ -638,7 +642,7 @@ public abstract class ChangeTracker {
         }
     }
 
-    /** Returns whether an object was in the final state of a keeper that is gone, and has had no keeper since. */
+    /** Returns whether an object was in the final state of a tracker that is gone, and has had no tracker since. */
     public static boolean isOrphan(Object object) {
         return object instanceof Marked part
                 && (part.reknit$mark() & (IN_FINAL_STATE | SHARED)) == IN_FINAL_STATE
@@ -650,14 +654,14 @@ public abstract class ChangeTracker {
         Orphans.setSearched(id, true);
     }
 
-    /** Unregisters this keeper, so that other keepers may claim its objects. */
+    /** Unregisters this tracker, so that other trackers may claim its objects. */
     public final void retire() {
         BY_ID.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
     }
 
     /**
-     * Retires this keeper, and runs a task that fills its objects with new state. The task's writes are not reported as
-     * lost changes.
+     * Retires this tracker, and runs a task that fills its objects with new state. The task's writes are not reported
+     * as lost changes.
      */
     public final void retireAndRefill(Runnable refill) {
         retire();
@@ -703,8 +707,8 @@ public abstract class ChangeTracker {
     }
 
     /**
-     * Called when an object that several keepers may share was written. The conditions of {@link #notified(Marked)} apply,
-     * but this may be called for every write, also within calls on another state.
+     * Called when an object that several trackers may share was written. The conditions of {@link #notified(Marked)}
+     * apply, but this may be called for every write, also within calls on another state.
      */
     protected void sharedWritten(Object part) {
         if (part instanceof Marked marked) {
@@ -712,21 +716,21 @@ public abstract class ChangeTracker {
         }
     }
 
-    /** Returns whether objects may move between this keeper and others. Called by any thread; must not block. */
+    /** Returns whether objects may move between this tracker and others. Called by any thread; must not block. */
     protected boolean allowsTakeover() {
         return false;
     }
 
-    /** Returns whether this keeper's state will never be saved again. Called by any thread; must not block. */
+    /** Returns whether this tracker's state will never be saved again. Called by any thread; must not block. */
     protected boolean isClosed() {
         return false;
     }
 
-    /** Receives the report of {@link #reordered}, during a call on this keeper's object. */
+    /** Receives the report of {@link #reordered}, during a call on this tracker's object. */
     protected void notifiedOfOrder(Marked table) {}
 
     /**
-     * Called after a failed call on another object has rolled back its writes to this keeper's objects. The thread has
+     * Called after a failed call on another object has rolled back its writes to this tracker's objects. The thread has
      * no open scope by then. Must not throw.
      */
     protected void rolledBack() {}
@@ -776,7 +780,7 @@ public abstract class ChangeTracker {
         return (claim & ~FLAGS) >>> NUMBER_BITS;
     }
 
-    /** Returns the keeper with this id, or null if that keeper is closed or not in use. */
+    /** Returns the tracker with this id, or null if that tracker is closed or not in use. */
     public static @Nullable ChangeTracker open(long id) {
         ChangeTracker tracker = find(id);
         return tracker == null || tracker.isClosed() ? null : tracker;

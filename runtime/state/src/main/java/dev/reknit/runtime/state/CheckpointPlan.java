@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param rejects the results that cause a rollback
  * @param arguments whether the arguments are rolled back as well
  * @param readOnly whether a call that changes anything is rejected
- * @param readDurability {@code SAFE} if a call waits until the changes that it may have read are durable. The other values
- *     name the reason why it does not
+ * @param readDurability {@code SAFE} if a call waits until the changes that it may have read are durable. The other
+ *     values name the reason why it does not
  * @param lockNanos how long an atomic method waits for the lock of an object
  * @param layouts the fields that a scope copies, for each class
  * @param hasUseBarriers whether the woven class has {@linkplain UseLog use barriers}

@@ -304,7 +304,10 @@ abstract class CopyingScope extends Scope {
     /** Returns whether the body of this scope reports what it lets other code write. */
     abstract boolean hasUseBarriers();
 
-    /** Returns whether these reports count. A replay must roll back as the original call has, maybe in an earlier release. */
+    /**
+     * Returns whether these reports count. A replay must roll back as the original call has, maybe in an earlier
+     * release.
+     */
     public boolean reliesOnUseBarriers() {
         return hasUseBarriers() && !log.touches().isInReplayableCall();
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Extends the {@link InstanceLock} of a durable object to other processes that use the same store. Before a call, it
  * excludes those processes and loads their changes. After the outermost call, a {@link Completion} commits. Until then
- * the residence may <i>retain</i> the lock, although the call that took it has ended.
+ * this lock may <i>retain</i> the instance lock, although the call that took it has ended.
  *
  * @hidden Internal; not part of the API.
  */
@@ -38,7 +38,7 @@ public interface CrossProcessLock {
     /**
      * Excludes other processes from several objects at once. The caller then {@linkplain #enter enters} them in order.
      *
-     * @param objects this residence, and those of the objects that follow in the order of locking
+     * @param objects this lock, and those of the objects that follow in the order of locking
      * @return how many of them, counted from the first, are dealt with; at least 1. The caller asks again for the rest
      */
     default int reserve(List<CrossProcessLock> objects, long limitNanos) {
@@ -85,7 +85,7 @@ public interface CrossProcessLock {
         void beforeUse(Marked part);
     }
 
-    /** Has a guard see the writes to a keeper's tracked parts, for as long as the caller refers to it. */
+    /** Has a guard see the writes to a change tracker's tracked parts, for as long as the caller refers to it. */
     static void guardWrites(ChangeTracker tracker, Guard guard) {
         WriteGuard.CHECKS.put(ChangeTracker.trackerId(tracker.unnumbered()), guard);
         ScopeSlot.hasWriteGuards = true;

@@ -95,7 +95,10 @@ public final class EntryCursor {
         return log.takeUndo();
     }
 
-    /** Returns the {@linkplain NewObjects birth} of the changed object. Of the entries for fields, only the oldest shows it. */
+    /**
+     * Returns the {@linkplain NewObjects birth} of the changed object. Of the entries for fields, only the oldest shows
+     * it.
+     */
     public long birth() {
         if (isOfFields()) {
             return log.numbers[endOfNumbers - 2];

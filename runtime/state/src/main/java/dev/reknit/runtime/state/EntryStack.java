@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * interprets them:
  *
  * <pre>{@code
- * log.begin(2, 1);          // reserves space; the only step that can run out of memory
+ * log.beginEntry(2, 1);     // reserves space; the only step that can run out of memory
  * log.put(list);
  * log.put(element);
  * log.put((long) index);
- * log.end(REMOVED);         // the entry is now complete
+ * log.endEntry(REMOVED);    // the entry is now complete
  * list.superRemove(index);
  * }</pre>
  *

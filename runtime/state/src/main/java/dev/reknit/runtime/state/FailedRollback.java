@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * rollback that ends with {@link RestoreFailure}s has not failed in this sense. Each undo log has one instance.
  *
  * <p>The remaining entries pass to the enclosing scopes, none of which can commit until one has rolled them back. A
- * durable object whose lock is released before that is {@linkplain ChangeTracker#rollbackFailed abandoned}. Only reporting
- * depends on free heap, and the thread's next call repeats it if necessary.
+ * durable object whose lock is released before that is {@linkplain ChangeTracker#rollbackFailed abandoned}. Only
+ * reporting depends on free heap, and the thread's next call repeats it if necessary.
  */
 final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
     /** Initialized in advance: a class whose initializer runs out of heap can never be used again. */
@@ -149,7 +149,7 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
                 tracker.rollbackFailed();
             }
         } catch (VirtualMachineError exhausted) {
-            // The keeper stops saving before it allocates.
+            // The change tracker stops saving before it allocates.
         }
     }
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports the changes that a call has made to the state of a durable object that it has not locked. For example, a
  * method of a cart may set a field of a product in a durable catalogue. That write is in the {@link UndoLog}, but no
- * commit of the catalogue reads it there. So this class scans the log, and notifies the catalogue's {@linkplain ChangeTracker
- * change tracker}.
+ * commit of the catalogue reads it there. So this class scans the log, and notifies the catalogue's
+ * {@linkplain ChangeTracker change tracker}.
  */
 final class ForeignWriteScan {
     private ForeignWriteScan() {}
@@ -68,7 +68,9 @@ final class ForeignWriteScan {
         return reports;
     }
 
-    /** The watched flag is the sign bit of the mark. If it is clear, the keeper needs no further notification. */
+    /**
+     * The watched flag is the sign bit of the mark. If it is clear, the change tracker needs no further notification.
+     */
     private static boolean isWatched(Object object) {
         return object instanceof Marked marked && marked.reknit$mark() < 0;
     }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * class, {@code heldBefore} is the thread's hold count before a call took the lock; 0 means that the lock is new to the
  * transaction.
  *
- * <p>A {@link ChangeTracker} is the change tracker of one durable object. Other classes call the transaction a <i>unit</i>.
+ * <p>Other classes call the transaction a <i>unit</i>.
  * Not thread-safe.
  *
  * @hidden Internal; not part of the API.
@@ -56,12 +56,15 @@ public abstract class HeldLocks {
                     + " transaction has only queried objects, mark those methods @Checkpointed(readOnly = true);"
                     + " in a shared store, the transaction itself must be read-only too" + JOIN_ADVICE;
 
-    /** If more locks than this are held, their keepers are looked up in a set. */
+    /** If more locks than this are held, their change trackers are looked up in a set. */
     private static final int MAX_LINEAR_SEARCH = 8;
 
     private final List<InstanceLock> locks = new ArrayList<>(4);
 
-    /** The keepers of the first {@code indexedLocks} locks. Filled only by {@link #holds}, if the locks are many. */
+    /**
+     * The change trackers of the first {@code indexedLocks} locks. Filled only by {@link #holds}, if the locks are
+     * many.
+     */
     private final Set<@Nullable ChangeTracker> trackers = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
     private int indexedLocks;
@@ -104,7 +107,9 @@ public abstract class HeldLocks {
         return UndoLog.unitOfThread();
     }
 
-    /** Records this transaction's use of {@linkplain PoolOrder pools} for an alternate, not for the method it replaces. */
+    /**
+     * Records this transaction's use of {@linkplain PoolOrder pools} for an alternate, not for the method it replaces.
+     */
     public final void usePoolsAs(Site alternate) {
         poolUser = alternate;
     }
@@ -430,7 +435,7 @@ public abstract class HeldLocks {
         return locks.size();
     }
 
-    /** Returns whether this transaction holds the lock of a keeper's object. */
+    /** Returns whether this transaction holds the lock of a change tracker's object. */
     final boolean holds(ChangeTracker tracker) {
         if (locks.size() > MAX_LINEAR_SEARCH) {
             while (indexedLocks < locks.size()) {

@@ -189,13 +189,16 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** Locks an object that several processes share, through its residence. Only a transaction passes a timeout. */
+    /**
+     * Locks an object that several processes share, through its cross-process lock. Only a transaction passes a
+     * timeout.
+     */
     private void enterShared(CrossProcessLock shared, Object object, Site site) {
         HeldLocks unit = HeldLocks.current();
         try {
             shared.enter(unit == null ? NOT_ATOMIC : unit.lockTimeoutNanos(), () -> acquireLocally(object, site));
         } catch (Throwable failure) {
-            leave(/* heldBefore= */ 0); // The residence may fail after it has taken the lock.
+            leave(/* heldBefore= */ 0); // The cross-process lock may fail after it has taken the lock.
             throw failure;
         }
     }
@@ -222,7 +225,9 @@ public final class InstanceLock extends ReentrantLock {
         return calls;
     }
 
-    /** Returns a number that differs from an earlier one if a call that has released the lock since may have written. */
+    /**
+     * Returns a number that differs from an earlier one if a call that has released the lock since may have written.
+     */
     public int version() {
         return version;
     }
@@ -253,7 +258,7 @@ public final class InstanceLock extends ReentrantLock {
         if (heldBefore == 0 && holder != null && isHeldByCurrentThread()) {
             holder(null);
         }
-        // A residence may keep one hold beyond the call, until it has committed the changes.
+        // A cross-process lock may keep one hold beyond the call, until it has committed the changes.
         boolean isRetained = heldBefore == 0 && crossProcessLock != null && crossProcessLock.isRetained();
         int remainingHolds = isRetained ? 1 : heldBefore;
         while (getHoldCount() > remainingHolds) {
@@ -295,7 +300,9 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** Notifies the residence, if there is one, of a result that the caller may use after the lock is released. */
+    /**
+     * Notifies the cross-process lock, if there is one, of a result that the caller may use after the lock is released.
+     */
     void returnedToResidence(@Nullable Object result) {
         CrossProcessLock ownCrossProcessLock = crossProcessLock();
         if (ownCrossProcessLock != null && result != null) {
@@ -328,8 +335,8 @@ public final class InstanceLock extends ReentrantLock {
 
     /**
      * Arranges two later notifications for a call that has succeeded within a scope on another object. A deferred task
-     * calls {@code settled} once all scopes have ended. An undo log entry calls {@code takenBack} if an enclosing scope
-     * rolls the call back.
+     * calls {@code settled} once all scopes have ended. An undo log entry calls {@code rolledBack} if an enclosing
+     * scope rolls the call back.
      */
     private static void notifyOfOutcomeLater(@Nullable Object self, CommitListener listener, UndoLog log) {
         try {
@@ -666,7 +673,7 @@ public final class InstanceLock extends ReentrantLock {
         return holder != null;
     }
 
-    // ---- the listener and the residence
+    // ---- the listener and the cross-process lock
 
     /** Returns the listener for the object's changes, or null. */
     public @Nullable CommitListener listener() {
@@ -691,7 +698,7 @@ public final class InstanceLock extends ReentrantLock {
         return crossProcessLock;
     }
 
-    /** Sets the residence, through which each call excludes other processes and loads their changes. */
+    /** Sets the cross-process lock, through which each call excludes other processes and loads their changes. */
     public void crossProcessLock(CrossProcessLock own) {
         crossProcessLock = own;
     }

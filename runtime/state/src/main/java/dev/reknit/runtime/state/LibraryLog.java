@@ -16,7 +16,9 @@ public final class LibraryLog {
 
     private LibraryLog() {}
 
-    /** Like {@link NewObjects#now}. Each constructor calls it, so this class is initialized before any object is used. */
+    /**
+     * Like {@link NewObjects#now}. Each constructor calls it, so this class is initialized before any object is used.
+     */
     public static long now() {
         return NewObjects.now();
     }

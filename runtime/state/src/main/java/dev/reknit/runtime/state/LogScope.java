@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *       {@code undone} is set, and releases the lock.
  * </ol>
  *
- * <p>A <i>unit</i> is a transaction, and {@code log.mark()} is the position of the log's end.
+ * <p>A <i>unit</i> is a transaction.
  *
  * @hidden Internal; not part of the API.
  */
@@ -471,7 +471,7 @@ public final class LogScope extends CopyingScope {
     /**
      * Rolls back; only {@code ThreadWrites.rollBack} calls this method. Undoing removes the entries, so the tasks
      * that depend on them are prepared first: the new commits of objects whose nested calls are already in the journal,
-     * and the notifications of other objects' keepers. They run once the state is restored.
+     * and the notifications of other objects' change trackers. They run once the state is restored.
      */
     public void undo(List<RestoreFailure> failures, boolean handsOver) {
         // First, while the entries exist: collect the touches to restore, and prepare the tasks.
@@ -592,7 +592,7 @@ public final class LogScope extends CopyingScope {
         }
     }
 
-    /** Notifies the receiver's listener, the keepers of other changed objects, and the transaction. */
+    /** Notifies the receiver's listener, the change trackers of other changed objects, and the transaction. */
     private void notifyListeners(InstanceLock held) {
         if (!undone) {
             boolean isReadOnly = Objects.requireNonNull(plan).readOnly();
@@ -685,7 +685,9 @@ public final class LogScope extends CopyingScope {
         return plan;
     }
 
-    /** A scope without a receiver that is not that of a static method only wraps other code, as in a joined transaction. */
+    /**
+     * A scope without a receiver that is not that of a static method only wraps other code, as in a joined transaction.
+     */
     @Override
     public boolean hasUseBarriers() {
         if (savepoint != null) {

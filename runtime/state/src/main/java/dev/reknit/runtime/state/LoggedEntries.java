@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The start packs the indexes at which both ranges begin, which is where those of the previous entry end. So each
- * scan walks from the newest entry, which ends at {@code log.mark()}, to the oldest. An entry's reference
+ * scan walks from the newest entry, which ends at {@code log.endPosition()}, to the oldest. An entry's reference
  * values lie from {@code first} up to but excluding {@code undoAt}, and its number values from {@code firstNumber} up
  * to but excluding {@code startAt}. The values that this class reads directly are:
  *

@@ -6,13 +6,16 @@ package dev.reknit.runtime.state;
  * into another. A {@link Touch} notes the mark and the {@link #callersClaim} before such code runs, and
  * {@link #restoreIdentity} applies them afterwards.
  *
- * <p>A <i>claim</i> is the id of a {@link ChangeTracker} and its number for the part. The mark holds the claim of the owner,
- * and {@link Sharers} holds those of other keepers.
+ * <p>A <i>claim</i> is the id of a {@link ChangeTracker} and its number for the part. The mark holds the claim of the
+ * owner, and {@link Sharers} holds those of other trackers.
  */
 final class MarkRepair {
     private MarkRepair() {}
 
-    /** Returns the claim on a shared object of a keeper on whose state this thread has a call; 0 if there is none. */
+    /**
+     * Returns the claim on a shared object of a change tracker on whose state this thread has a call; 0 if there is
+     * none.
+     */
     static long callersClaim(Object part) {
         if (part instanceof Marked object && ChangeTracker.isShared(object)) {
             synchronized (ChangeTracker.markLock(object)) {
@@ -28,8 +31,8 @@ final class MarkRepair {
     }
 
     /**
-     * Restores the mark and lock of a touched object. Reflective code overwrites these fields if it copies all fields of another
-     * object into this one.
+     * Restores the mark and lock of a touched object. Reflective code overwrites these fields if it copies all fields
+     * of another object into this one.
      */
     static void restoreIdentity(Touch touch) {
         if (touch.object instanceof Marked marked) {
@@ -55,8 +58,9 @@ final class MarkRepair {
     }
 
     /**
-     * Makes the keeper of a claim the owner of an object, or else one of its sharers. {@link #restore} alone can lose
-     * that claim: another keeper may release or claim the object on another thread while its mark is being overwritten.
+     * Makes the change tracker of a claim the owner of an object, or else one of its sharers. {@link #restore} alone
+     * can lose that claim: another tracker may release or claim the object on another thread while its mark is being
+     * overwritten.
      */
     private static void restoreClaim(Marked object, long claim) {
         long keeperId = ChangeTracker.trackerId(claim);
@@ -71,7 +75,7 @@ final class MarkRepair {
         }
     }
 
-    /** Returns whether a mark holds a number that a live keeper has given to this object. */
+    /** Returns whether a mark holds a number that a live change tracker has given to this object. */
     private static boolean isNumbered(Marked object, long mark) {
         long claim = ChangeTracker.claimIn(object, mark);
         ChangeTracker tracker = ChangeTracker.find(ChangeTracker.trackerId(claim));

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.state;
 
 /**
- * An object with a <i>mark</i>: a {@code long} field that holds a dirty flag, identifies the change tracker
- * ({@link ChangeTracker}) of the durable object that contains it, and gives the object's id in checkpoints. Woven classes and
- * tracked collections implement this interface, and only the runtime calls it.
+ * An object with a <i>mark</i>: a {@code long} field that holds a dirty flag, identifies the {@link ChangeTracker} of
+ * the durable object that contains it, and gives the object's id in checkpoints. Woven classes and tracked collections
+ * implement this interface, and only the runtime calls it.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

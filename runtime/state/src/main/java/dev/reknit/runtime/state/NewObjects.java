@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes the objects that a running call has created. A rollback of that call makes them unreachable from the state,
- * so they log nothing for it. A tracked collection has a field for its <i>birth</i>, the epoch of its creation; a woven
- * object begins with its birth as its stamp.
+ * Recognizes the objects that a running call has created. A rollback of that call makes them unreachable from the
+ * state, so they log nothing for it. A tracked collection has a field for its <i>birth</i>, the epoch of its creation;
+ * a woven object begins with its birth as its stamp.
  *
  * <p>An inner call does log its writes to such an object. Its entries are dropped when it returns to the creating call,
  * which goes on to write without entries. So the entries of an object always cover its latest writes without a gap.
@@ -45,7 +45,9 @@ public final class NewObjects {
     /** Whether the log may have entries or copies of a new object. */
     private boolean hasLogged;
 
-    /** The locks of the durable objects that the call has constructed, and the parts that calls on them have written. */
+    /**
+     * The locks of the durable objects that the call has constructed, and the parts that calls on them have written.
+     */
     private @Nullable Set<Object> lasting;
 
     /** The new receivers of nested calls, and the new objects that those calls have written. */

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hooks that woven code calls when it accesses a field that its class does not log, such as a public or inherited
- * field. Within a checkpointed call, they copy the object for a rollback. Outside, they notify the change tracker
- * ({@link ChangeTracker}) that the object's {@linkplain dev.reknit.runtime.state mark} names. They are needed because code can
- * reach a part of a durable object along a path on which nothing copies it, such as a transient index.
+ * field. Within a checkpointed call, they copy the object for a rollback. Outside, they notify the
+ * {@link ChangeTracker} that the object's {@linkplain dev.reknit.runtime.state mark} names. They are needed because
+ * code can reach a part of a durable object along a path on which nothing copies it, such as a transient index.
  *
  * @hidden Linkage for woven code; not part of the API.
  */

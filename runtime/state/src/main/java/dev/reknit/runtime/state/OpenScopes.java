@@ -162,7 +162,7 @@ public final class OpenScopes {
         return tracker != null && !isIn(tracker);
     }
 
-    /** Returns whether this thread has a scope or a transaction lock on a keeper's object. */
+    /** Returns whether this thread has a scope or a transaction lock on a change tracker's object. */
     boolean isIn(ChangeTracker tracker) {
         for (int i = 0; i < depth; i++) {
             if (at(i).isOf(tracker)) {

@@ -11,16 +11,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * {@linkplain dev.reknit.runtime.state part} of a durable object that has since been garbage collected or reloaded.
  * Warns once per class and environment.
  *
- * <p>An object that had left the state before needs no warning, but its mark still names the old {@link ChangeTracker}. Only a
- * search of the whole state distinguishes the two cases, so this class records which keepers have made one. A state is
- * searched when it is released or reloaded, and a deleted one has no parts. A durable object that the application just
- * drops is not searched, so a write to any of its former parts causes the warning.
+ * <p>An object that had left the state before needs no warning, but its mark still names the old {@link ChangeTracker}.
+ * Only a search of the whole state distinguishes the two cases, so this class records which trackers have made one. A
+ * state is searched when it is released or reloaded, and a deleted one has no parts. A durable object that the
+ * application just drops is not searched, so a write to any of its former parts causes the warning.
  */
 final class Orphans {
     /** Whether this thread is currently filling an object with new state. */
     static final ThreadLocal<Boolean> REFILLING = ThreadLocal.withInitial(() -> false);
 
-    /** The ids of the keepers that have searched their state. Ids wrap around, so this takes at most 4 MiB. */
+    /** The ids of the change trackers that have searched their state. Ids wrap around, so this takes at most 4 MiB. */
     private static final BitSet SEARCHED = new BitSet(0);
 
     /** The names of the classes that were reported in an environment. */

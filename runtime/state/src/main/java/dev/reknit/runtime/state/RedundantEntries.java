@@ -52,7 +52,10 @@ final class RedundantEntries {
         }
     }
 
-    /** Drops the entries that repeat those of the enclosing scope. A larger scope is not scanned, so recursion stays fast. */
+    /**
+     * Drops the entries that repeat those of the enclosing scope. A larger scope is not scanned, so recursion stays
+     * fast.
+     */
     private void dropRepeated(RedundantEntries outer) {
         int size = log.endPosition() - scope.start();
         if (size == 0) {
@@ -87,8 +90,8 @@ final class RedundantEntries {
     }
 
     /**
-     * Drops the entries for which the enclosing scope has an older entry for the same location. So a long call with many
-     * nested calls keeps one copy of the data that they all use.
+     * Drops the entries for which the enclosing scope has an older entry for the same location. So a long call with
+     * many nested calls keeps one copy of the data that they all use.
      */
     void dropRedundant() {
         if (log.keepsRedundant) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the undo log from growing while one scope writes the same keys or elements again and again. Once the scope has
- * logged about twice as many writes as a collection has elements, this class remembers the locations in that collection,
- * and drops each further entry for one of them. Shorter calls pay nothing for that.
+ * logged about twice as many writes as a collection has elements, this class remembers the locations in that
+ * collection, and drops each further entry for one of them. Shorter calls pay nothing for that.
  */
 final class RepeatedWrites {
     /** The number of references in a scope's entries from which repetitions are dropped. */

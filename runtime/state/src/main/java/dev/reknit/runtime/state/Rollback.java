@@ -40,7 +40,10 @@ public final class Rollback {
     /** The copied objects that are not restored, because other threads may have changed them. */
     private Set<Object> left = Set.of();
 
-    /** The objects whose remaining entries are not undone: new ones, and lists in which another thread has moved elements. */
+    /**
+     * The objects whose remaining entries are not undone: new ones, and lists in which another thread has moved
+     * elements.
+     */
     final Set<Object> spared = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
     /** The objects in which changes of the failed call have stayed. */

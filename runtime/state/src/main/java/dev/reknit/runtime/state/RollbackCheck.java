@@ -9,9 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the rollback of one call or savepoint in {@linkplain VerificationMode verification mode}. It takes deep copies of
- * the receiver and the arguments before the call, and compares these objects with their copies after a rollback.
- * For the call that a {@link RollbackTrial} tests, it delegates both steps to the trial.
+ * Checks the rollback of one call or savepoint in {@linkplain VerificationMode verification mode}. It takes deep copies
+ * of the receiver and the arguments before the call, and compares these objects with their copies after a rollback. For
+ * the call that a {@link RollbackTrial} tests, it delegates both steps to the trial.
  */
 final class RollbackCheck {
     private final LogScope scope;

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Steps 2 and 3 follow the body, and step 4 reads only the list {@code all}. So they do not update the two indexes
  * of step 1, {@code byObject} and {@code recentTouches}; the enclosing scope builds its own.
  *
- * <p>Each report first calls {@link MarkRepair#restoreIdentity}, because reflection may have overwritten the object's mark
- * and lock along with its other fields.
+ * <p>Each report first calls {@link MarkRepair#restoreIdentity}, because reflection may have overwritten the object's
+ * mark and lock along with its other fields.
  */
 final class ScopeTouches {
     private final UndoLog log;

@@ -10,12 +10,13 @@ import java.util.Objects;
 
 /**
  * Remembers the other durable objects that may still contain an object. For example, an order moves from a durable cart
- * to a durable archive. The order's {@linkplain dev.reknit.runtime.state mark} can name only one change tracker
- * ({@link ChangeTracker}), which is now the archive's. The cart might have another reference to the order, so its keeper is
- * recorded here as a <i>sharer</i>, and is still notified of writes.
+ * to a durable archive. The order's {@linkplain dev.reknit.runtime.state mark} can name only one {@link ChangeTracker},
+ * which is now the archive's. The cart might have another reference to the order, so its tracker is recorded here as a
+ * <i>sharer</i>, and is still notified of writes.
  *
  * <p>Each sharer is stored with its <i>claim</i>: its own id and the number that it gave to the object, packed as in a
- * mark. Objects are held weakly and by identity. The caller holds the lock that {@code ChangeTracker} uses for the object.
+ * mark. Objects are held weakly and by identity. The caller holds the lock that {@code ChangeTracker} uses for the
+ * object.
  *
  * <p>This class is separate so that Caffeine is loaded only when an object is first moved or shared.
  */
@@ -29,13 +30,13 @@ final class Sharers {
     static void add(Object object, long keeperId, long claim) {
         Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, any -> new HashMap<>(2)));
         if (claims.put(keeperId, claim) == null && Integer.bitCount(claims.size()) == 1) {
-            // Drop the claims of keepers that are no longer open, since an object may outlive many keepers. Doing so
-            // only when the size is a power of two spreads the cost.
+            // Drop the claims of change trackers that are no longer open, since an object may outlive many trackers.
+            // Doing so only when the size is a power of two spreads the cost.
             claims.keySet().removeIf(each -> ChangeTracker.open(each) == null);
         }
     }
 
-    /** Returns a keeper's claim on an object, or 0 if it has none. */
+    /** Returns a change tracker's claim on an object, or 0 if it has none. */
     static long claim(Object object, long keeperId) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         return claims == null ? 0 : claims.getOrDefault(keeperId, 0L);
@@ -54,7 +55,7 @@ final class Sharers {
         return !claims.isEmpty();
     }
 
-    /** Returns the keepers that are open, and removes the claims of the others. */
+    /** Returns the change trackers that are open, and removes the claims of the others. */
     static List<ChangeTracker> of(Object object) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         if (claims == null) {

@@ -125,7 +125,9 @@ public final class TableChange {
         return after != null && after.isSame(place) && explains(place);
     }
 
-    /** Returns whether a later place accounts for the whole change. It does not if the operation has changed the key. */
+    /**
+     * Returns whether a later place accounts for the whole change. It does not if the operation has changed the key.
+     */
     private boolean explains(KeyPlace later) {
         return isFoundAgain(later)
                 && growth == Boolean.compare(later.isPresent(), before.isPresent())

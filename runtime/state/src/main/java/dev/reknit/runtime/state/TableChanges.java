@@ -35,7 +35,9 @@ final class TableChanges {
         int changes;
         boolean isCopied;
 
-        /** The contents that the rollback restores, unless it has a draft of them; null if the table is not deferred. */
+        /**
+         * The contents that the rollback restores, unless it has a draft of them; null if the table is not deferred.
+         */
         @Nullable
         SavedContents<?, ?> copy;
 
@@ -144,7 +146,9 @@ final class TableChanges {
         return use.draft;
     }
 
-    /** Takes over the copy of a table, to which older changes may have to be applied. Returns the rest of a snapshot. */
+    /**
+     * Takes over the copy of a table, to which older changes may have to be applied. Returns the rest of a snapshot.
+     */
     GraphSnapshot withoutTable(GraphSnapshot snapshot) {
         Use use = find(snapshot.root());
         if (use == null) {
@@ -175,7 +179,10 @@ final class TableChanges {
         }
     }
 
-    /** Returns whether that may have changed the table. A draft may have an outdated order, so its tree is always sorted again. */
+    /**
+     * Returns whether that may have changed the table. A draft may have an outdated order, so its tree is always sorted
+     * again.
+     */
     private static boolean refill(Use use) {
         SavedContents<?, ?> copy = use.draft != null ? use.draft.toCopy() : Objects.requireNonNull(use.copy);
         boolean mustWrite = use.draft != null || (use.isFromDraft && use.table.isSorted());

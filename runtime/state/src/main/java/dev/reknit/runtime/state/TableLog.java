@@ -38,7 +38,10 @@ public final class TableLog {
         save(table, key, placeToLog(table, key, log), log);
     }
 
-    /** Called before a change that reaches an entry without a lookup, as an iterator does. An unknown value is {@link KeyPlace#NONE}. */
+    /**
+     * Called before a change that reaches an entry without a lookup, as an iterator does. An unknown value is
+     * {@link KeyPlace#NONE}.
+     */
     public static void saveStored(KeyedTable table, @Nullable Object key, @Nullable Object value, UndoLog log) {
         KeyPlace place = placeToLog(table, key, log);
         boolean isFound = place != null
@@ -68,7 +71,10 @@ public final class TableLog {
                 : null;
     }
 
-    /** Called after the operation for which a key was saved, with the value that it has stored, or {@link KeyPlace#NONE}. */
+    /**
+     * Called after the operation for which a key was saved, with the value that it has stored, or
+     * {@link KeyPlace#NONE}.
+     */
     public static void changed(KeyedTable table, @Nullable Object key, @Nullable Object stored, UndoLog log) {
         log.tableChanges().complete(table, key, stored, log);
     }

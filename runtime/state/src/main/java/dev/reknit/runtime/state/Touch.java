@@ -64,7 +64,10 @@ public final class Touch {
     /** The object's {@linkplain Marked mark}, which names its owner; 0 if it has none. */
     public final long mark;
 
-    /** If several durable objects may share the object, the claim of this call's {@link ChangeTracker} on it; otherwise 0. */
+    /**
+     * If several durable objects may share the object, the claim of this call's {@link ChangeTracker} on it; otherwise
+     * 0.
+     */
     public final long claim;
 
     public final @Nullable InstanceLock lock;

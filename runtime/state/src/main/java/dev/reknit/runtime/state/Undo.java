@@ -77,7 +77,7 @@ public abstract class Undo {
      *
      * @param first the entry's first reference; null if it has none
      * @param last the entry's last reference
-     * @return the object, a {@link UndoGroup}, or this instance if the object is unknown
+     * @return the object, an {@link UndoGroup}, or this instance if the object is unknown
      */
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         return first instanceof TrackedCollection ? first : this;
@@ -129,7 +129,9 @@ public abstract class Undo {
         return false;
     }
 
-    /** Reads the entry, and returns the value of its location, in the form of {@link #inserted} or {@link #replaced}. */
+    /**
+     * Reads the entry, and returns the value of its location, in the form of {@link #inserted} or {@link #replaced}.
+     */
     protected @Nullable Object currentValue(UndoLog log) {
         throw new UnsupportedOperationException();
     }

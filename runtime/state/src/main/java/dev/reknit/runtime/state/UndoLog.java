@@ -88,7 +88,7 @@ public final class UndoLog extends EntryStack {
     /** Stamps below this one are invalid in every scope. Raised by {@link #invalidateStamps}. */
     private long stampFloor;
 
-    /** The initial mark of new objects; 0 if no keeper tracks them. */
+    /** The initial mark of new objects; 0 if no change tracker tracks them. */
     private long initialMark;
 
     // ---- reset after the outermost scope
@@ -394,7 +394,10 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** Completes the entry for a change of a collection, unless it only {@linkplain RepeatedWrites repeats} an older one. */
+    /**
+     * Completes the entry for a change of a collection, unless it only {@linkplain RepeatedWrites repeats} an older
+     * one.
+     */
     public void endChange(Undo undo) {
         endEntry(undo);
         threads.logged(undo);
@@ -730,7 +733,7 @@ public final class UndoLog extends EntryStack {
         return false;
     }
 
-    /** Returns whether this thread is restoring or copying state in a call on a keeper's object. */
+    /** Returns whether this thread is restoring or copying state in a call on a change tracker's object. */
     static boolean isRollingBack(ChangeTracker tracker) {
         UndoLog log = LOGS.get();
         return log.busy && log.scopes().isIn(tracker);

@@ -53,7 +53,9 @@ public final class Waiter implements AutoCloseable {
         return register(new Waiter(awaited, () -> "waits to roll back a nested call", /* givesWay= */ true));
     }
 
-    /** Registers a call that fails in place of the other calls of a deadlock. The suppliers are those of {@link #begin}. */
+    /**
+     * Registers a call that fails in place of the other calls of a deadlock. The suppliers are those of {@link #begin}.
+     */
     public static Waiter givingWay(Supplier<@Nullable Thread> awaited, Supplier<String> doing) {
         return register(new Waiter(awaited, doing, /* givesWay= */ true));
     }

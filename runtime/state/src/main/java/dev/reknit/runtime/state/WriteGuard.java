@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets a durable object reject the writes to its tracked parts. Thread-safe. */
 final class WriteGuard {
-    /** The checks by the ids of their keepers. They outlast a keeper, whose parts have no owner during a reload. */
+    /**
+     * The checks by the ids of their change trackers. They outlast a tracker, whose parts have no owner during a
+     * reload.
+     */
     static final Cache<Long, CrossProcessLock.Guard> CHECKS =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 

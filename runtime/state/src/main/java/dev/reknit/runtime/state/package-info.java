@@ -16,14 +16,13 @@
  *       <i>untracked</i> one, such as a date, must be copied and compared.
  *   <li>A <i>part</i> is an object that is reachable from the state of a durable object. Its <i>number</i> is its id in
  *       that object's checkpoints and journal records.
- *   <li>A <i>keeper</i> is the change tracker of one durable object. It is notified of writes outside of scopes.
- *   <li>A <i>mark</i> is a {@code long} field of a tracked part, with its number, its keeper's id and flags. While the
- *       part is <i>watched</i>, the next write outside of scopes notifies the keeper. {@code UndoLog.mark()} is
- *       unrelated: it returns a position in the log.
- *   <li>A part's <i>owner</i> is the keeper in its mark. A <i>sharer</i> is another keeper whose state may also refer
+ *   <li>The {@link dev.reknit.runtime.state.ChangeTracker} of a durable object is notified of writes outside of scopes.
+ *   <li>A <i>mark</i> is a {@code long} field of a tracked part, with its number, its tracker's id and flags. While the
+ *       part is <i>watched</i>, the next write outside of scopes notifies the tracker.
+ *   <li>A part's <i>owner</i> is the tracker in its mark. A <i>sharer</i> is another tracker whose state may also refer
  *       to the part, usually a former owner.
  *   <li>A <i>touch</i> is the copy of a part that is made before code without barriers receives it.
- *   <li>A <i>replayable</i> call, "repeatable" in method names, is a journaled call that recovery runs again.
+ *   <li>A <i>replayable</i> call is a journaled call that recovery runs again.
  *   <li>A <i>use barrier</i> reports that woven code lets other code write an object. Code without them is
  *       <i>opaque</i>.
  *   <li>A <i>window</i> is the time in which such code may write a copied object for the call. A copy that has windows

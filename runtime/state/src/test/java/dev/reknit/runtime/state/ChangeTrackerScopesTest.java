@@ -15,11 +15,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Which changes a {@link ChangeTracker}, the change tracker of a durable object, is notified of. A call on its own object
+ * Which changes the {@link ChangeTracker} of a durable object is notified of. A call on its own object
  * needs no notification. A call on another object causes one when it ends, even by a rollback.
  */
 class ChangeTrackerScopesTest {
-    /** Collects the parts that it is notified of in {@code told}. */
+    /** Collects the parts that it is notified of in {@code notified}. */
     private static final class Listening extends ChangeTracker implements CommitListener {
         private final List<Object> told = new ArrayList<>();
 
@@ -161,7 +161,7 @@ class ChangeTrackerScopesTest {
     }
 
     @Test
-    void partCreatedForOneKeeperAndClaimedByAnother_notifiesOnlyTheSecond() {
+    void partCreatedForOneTrackerAndClaimedByAnother_notifiesOnlyTheSecond() {
         List<TrackedArrayList<String>> lists = new ArrayList<>();
         committed(durable, () -> lists.add(new TrackedArrayList<>()));
         Listening second = new Listening();

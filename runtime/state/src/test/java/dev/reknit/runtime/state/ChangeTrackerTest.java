@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A {@link ChangeTracker} tracks the changes of the parts of one durable object. {@code keep} claims a part: it writes the
- * keeper's id and the part's number into the part's mark, and watches the part until its next write.
+ * A {@link ChangeTracker} tracks the changes of the parts of one durable object. {@code keep} claims a part: it writes
+ * the tracker's id and the part's number into the part's mark, and watches the part until its next write.
  */
 class ChangeTrackerTest {
     private static final class Thing implements Marked {
@@ -80,7 +80,7 @@ class ChangeTrackerTest {
     }
 
     @Test
-    void idsThatWrapAround_skipLiveKeepersAndIgnoreOldMarks() {
+    void idsThatWrapAround_skipLiveTrackersAndIgnoreOldMarks() {
         Listening retired = new Listening();
         retired.keep(thing, 7);
         retired.retire();
@@ -99,7 +99,7 @@ class ChangeTrackerTest {
     }
 
     @Test
-    void objectOfAnotherKeeper_cannotBeClaimedUntilThatKeeperRetires() {
+    void objectOfAnotherTracker_cannotBeClaimedUntilThatTrackerRetires() {
         Listening other = new Listening();
         keeper.keep(thing, 1);
 

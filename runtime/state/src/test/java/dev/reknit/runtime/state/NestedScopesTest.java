@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Many short calls inside a long one, and calls that are made while the state is read or restored.
  *
- * <p>The undo log must not grow with the number of inner calls; {@code mark()} returns its length. The boolean argument
- * of {@code inScope} says whether the call fails, and so is rolled back.
+ * <p>The undo log must not grow with the number of inner calls; {@code endPosition()} returns its length. The boolean
+ * argument of {@code inScope} says whether the call fails, and so is rolled back.
  */
 class NestedScopesTest {
     private final Woven object = new Woven();

@@ -46,7 +46,10 @@ public interface FolderLocator {
      */
     Folder openForReading(String place);
 
-    /** As {@link #openForReading}, but shows the files as of one moment until the folder is closed, if the location allows that. */
+    /**
+     * As {@link #openForReading}, but shows the files as of one moment until the folder is closed, if the location
+     * allows that.
+     */
     default Folder snapshot(String place) {
         return openForReading(place);
     }

@@ -143,7 +143,10 @@ public final class Log implements AutoCloseable {
         return open(folder, settings, from, new RecordSelection(from, reader, StoreEncryption.NONE), IoThread.executor());
     }
 
-    /** Opens the log with the reader and encryption of {@code recordSelection}, and an executor that preallocates segments. */
+    /**
+     * Opens the log with the reader and encryption of {@code recordSelection}, and an executor that preallocates
+     * segments.
+     */
     static Log open(Folder folder, LogSettings settings, long from, RecordSelection recordSelection, Executor preparation) {
         return open(folder, settings, from, recordSelection, preparation, settings.segmentBytes());
     }

@@ -71,7 +71,9 @@ public final class StoreLayout {
      * durable objects and backups, so a module that depends on both provides the implementation.
      */
     public interface JournalPruner {
-        /** Deletes the {@linkplain #retainedBefore retained segments} of a closed store, as far as that loses nothing. */
+        /**
+         * Deletes the {@linkplain #retainedBefore retained segments} of a closed store, as far as that loses nothing.
+         */
         void prune(Folder store, StoreSettings settings) throws IOException;
 
         /** Throws {@link IllegalArgumentException} if a backup setting of a store is not allowed. */

@@ -1,4 +1,7 @@
-/** Races between writes and the keepers of objects. Start reading at {@link dev.reknit.runtime.state.WriteOrWatch}. */
+/**
+ * Races between writes and the change trackers of objects. Start reading at
+ * {@link dev.reknit.runtime.state.WriteOrWatch}.
+ */
 @NullMarked
 package dev.reknit.runtime.state;
 

@@ -88,8 +88,8 @@ public record JournalChoice(@Nullable String reason, List<Problem> hazards) {
     }
 
     /**
-     * Chooses effects, unless an annotation of the class or of a superclass selects calls. A class that is already woven
-     * keeps its mode.
+     * Chooses effects, unless an annotation of the class or of a superclass selects calls. A class that is already
+     * woven keeps its mode.
      */
     private static JournalChoice choose(AnnotationUse durable) {
         ClassModel type = durable.type();

@@ -82,7 +82,9 @@ public final class StateWalk {
      */
     public record Obstacle(
             String message, boolean certain, @Nullable LibraryField library) {
-        /** Reports this obstacle: as an error if it is certain and the application's, otherwise at most as a warning. */
+        /**
+         * Reports this obstacle: as an error if it is certain and the application's, otherwise at most as a warning.
+         */
         public void report(AnnotationUse at, Problems problems) {
             if (library != null) {
                 if (certain && library.isBehindFinals()) {

@@ -137,7 +137,9 @@ public final class Continuation {
         }
     }
 
-    /** Once the body has been left, commits the continuation and releases the run. Returns false if none is requested. */
+    /**
+     * Once the body has been left, commits the continuation and releases the run. Returns false if none is requested.
+     */
     boolean commitIfRequested() {
         Requested next = requested;
         if (next == null) {

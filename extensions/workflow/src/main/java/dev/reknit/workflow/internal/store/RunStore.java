@@ -102,7 +102,9 @@ public interface RunStore extends AutoCloseable {
      */
     void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last);
 
-    /** Commits several writes of this store together, or none if they throw. They may run on another thread, or twice. */
+    /**
+     * Commits several writes of this store together, or none if they throw. They may run on another thread, or twice.
+     */
     void together(Runnable writes);
 
     /**
@@ -419,7 +421,7 @@ public interface RunStore extends AutoCloseable {
     /** A step that has been executing for a second or more, in an epoch of its run. */
     record SlowStep(UUID run, long epoch, String name, long since) {}
 
-    /** Gives the subpackages access to a {@link StepUnit}, which cannot move, because journals contain its name. */
+    /** Gives the other layers access to a {@link StepUnit}, whose simple name journals contain. */
     final class AtomicStep {
         private final StepUnit unit = new StepUnit();
 

@@ -311,8 +311,8 @@ public final class CallChanges implements ChangedObjects {
             }
             return false;
         }
-        // The sign bit is the watched flag. If it is set, another keeper expects to be notified of this write, and the
-        // object counts here only if this table has numbered it too.
+        // The sign bit is the watched flag. If it is set, another change tracker expects to be notified of this write,
+        // and the object counts here only if this table has numbered it too.
         boolean isWatched = marked.reknit$mark() < 0;
         if (isWatched) {
             ChangeTracker.written(marked);

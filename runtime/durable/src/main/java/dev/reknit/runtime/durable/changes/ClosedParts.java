@@ -23,8 +23,8 @@ public final class ClosedParts {
     private boolean isIncomplete;
 
     /**
-     * Sets a flag in the mark of each part that the state still contains, before its keeper stops tracking it. A later
-     * write to a flagged part is reported as lost.
+     * Sets a flag in the mark of each part that the state still contains, before its change tracker stops tracking it.
+     * A later write to a flagged part is reported as lost.
      */
     public static void mark(Object self, ChangeTracker tracker) {
         if (!new ClosedParts(self, tracker).isIncomplete) {
@@ -33,8 +33,8 @@ public final class ClosedParts {
     }
 
     /**
-     * Retires a keeper, and runs a task that reloads its state. Only then flags the parts that the new state has not
-     * taken over, since a concurrent write to any other part is not lost.
+     * Retires a change tracker, and runs a task that reloads its state. Only then flags the parts that the new state
+     * has not taken over, since a concurrent write to any other part is not lost.
      */
     public static void refill(Object self, ChangeTracker tracker, Runnable reload) {
         List<Marked> parts = new ArrayList<>();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * have moved between objects. Guarded by the object's lock, unless stated otherwise.
  */
 public interface CommitView {
-    /** Returns the state whose parts a keeper tracks; null if they belong to no durable object. */
+    /** Returns the state whose parts a change tracker tracks; null if they belong to no durable object. */
     static @Nullable CommitView of(ChangeTracker tracker) {
         return ObjectTable.listener(tracker) instanceof UnsavedState state ? state : null;
     }

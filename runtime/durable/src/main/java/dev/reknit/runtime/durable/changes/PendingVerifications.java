@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain dev.reknit.runtime.durable parts}. This closes a race. If another thread writes a new part just as it is
  * encoded, the write can come too late for the bytes, and too early for the tracking that the encoding starts.
  *
- * <p>A {@link EncodingVerifier} makes the comparison. Its {@code lookAtKeys} compares the entries of maps and sets that were
- * saved one by one; those that differ always go straight to the {@link PendingChanges}. Its {@code goOn} compares whole
- * parts; those that differ go to the caller's consumer {@code found}. That is {@code pending.found} if a save follows
- * anyway, or {@code pending.foundOutside}, which also arranges a save.
+ * <p>An {@link EncodingVerifier} makes the comparison. Its {@code verifyKeys} compares the entries of maps and sets
+ * that were saved one by one; those that differ always go straight to the {@link PendingChanges}. Its {@code goOn}
+ * compares whole parts; those that differ go to the caller's consumer {@code found}. That is {@code pending.found} if a
+ * save follows anyway, or {@code pending.foundOutside}, which also arranges a save.
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one state is {@linkplain ReflectiveWriteScan audited}: its tracked parts are compared with their fingerprints to find
- * writes by reflection, which bypass all write barriers.
+ * Decides when one state is {@linkplain ReflectiveWriteScan audited}: its tracked parts are compared with their
+ * fingerprints to find writes by reflection, which bypass all write barriers.
  *
  * <p>A checkpoint replaces the calls before it, so ideally each checkpoint would be audited. But an audit takes time
  * proportional to the state. So a checkpoint is audited only if the audit is cheap, if it is the final checkpoint, or
@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 final class ReflectedWrites {
-    /** The amount of {@linkplain ReflectiveWriteScan#work work} that is cheap compared with writing a journal record. */
+    /**
+     * The amount of {@linkplain ReflectiveWriteScan#work work} that is cheap compared with writing a journal record.
+     */
     private static final long MAX_RECORD_WORK = 1 << 13;
 
     /** The amount of work that is cheap compared with writing a checkpoint file: about 10,000 objects. */

@@ -10,11 +10,11 @@ import java.util.Set;
  * Decides whether a {@linkplain dev.reknit.runtime.durable part} has moved to another durable object, such as an order
  * from a cart to an archive, or is now contained in both.
  *
- * <p>When the archive commits the order, it becomes the order's owner. The cart becomes a {@linkplain ChangeTracker sharer},
- * which is still notified of writes to the order, because only a search of its state can distinguish a moved part from
- * a shared one. The search is deferred until the part changes, and is made under the sharer's own lock, by its next
- * commit or checkpoint. A part that the search reaches is shared, and both objects save it. Any other part is released,
- * and costs nothing from then on.
+ * <p>When the archive commits the order, it becomes the order's owner. The cart becomes a {@linkplain ChangeTracker
+ * sharer}, which is still notified of writes to the order, because only a search of its state can distinguish a moved
+ * part from a shared one. The search is deferred until the part changes, and is made under the sharer's own lock, by
+ * its next commit or checkpoint. A part that the search reaches is shared, and both objects save it. Any other part is
+ * released, and costs nothing from then on.
  */
 final class SharedParts {
     private SharedParts() {}

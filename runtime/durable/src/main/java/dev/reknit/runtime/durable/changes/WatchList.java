@@ -164,7 +164,7 @@ public final class WatchList {
         }
     }
 
-    /** A part in {@link #HELD_BY_THREAD}, with the keeper of its state. */
+    /** A part in {@link #HELD_BY_THREAD}, with the change tracker of its state. */
     private static final class HeldEntry extends WeakReference<Object> {
         private final WeakReference<ChangeTracker> owner;
 
@@ -570,8 +570,8 @@ public final class WatchList {
     }
 
     /**
-     * Passes the parts that this thread holds to a consumer, with the keepers of their states. Then forgets them,
-     * unless the consumer has thrown.
+     * Passes the parts that this thread holds to a consumer, with the change trackers of their states. Then forgets
+     * them, unless the consumer has thrown.
      */
     public static void drainHeldByThread(BiConsumer<Object, ChangeTracker> to) {
         Deque<HeldEntry> held = HELD_BY_THREAD.get();

@@ -102,7 +102,9 @@ final class ObjectCheck {
         return newer.position();
     }
 
-    /** Reports the differences of the classes that were read. A loss is only unread if the store's settings accept it. */
+    /**
+     * Reports the differences of the classes that were read. A loss is only unread if the store's settings accept it.
+     */
     private void reportClasses(ReadRehearsal read) {
         read.reportClasses();
         if (!read.loader().collapsed.isEmpty() && loss.isAccepted(type.name())) {

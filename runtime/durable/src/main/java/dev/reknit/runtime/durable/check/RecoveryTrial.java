@@ -41,8 +41,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers each object of a copy of a store, with the application's constructors. The copy is opened as a standby, so it
- * decides no transaction that is in doubt, and is neither shipped nor backed up. Used once, by one thread.
+ * Recovers each object of a copy of a store, with the application's constructors. The copy is opened as a standby, so
+ * it decides no transaction that is in doubt, and is neither shipped nor backed up. Used once, by one thread.
  *
  * <p>Constructing one object may construct others, to which it refers. The trial therefore observes all constructions,
  * and repeats three steps for each stored object:

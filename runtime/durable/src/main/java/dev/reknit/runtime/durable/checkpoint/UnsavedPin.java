@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the changes of an object that are in neither the journal nor a checkpoint, a short time after the first of them,
- * and keeps the object reachable until then, so that the garbage collector cannot lose them. Further calls do not
+ * Saves the changes of an object that are in neither the journal nor a checkpoint, a short time after the first of
+ * them, and keeps the object reachable until then, so that the garbage collector cannot lose them. Further calls do not
  * postpone the save. An object with a checkpoint interval is left to the {@link Triggers}.
  *
  * <p>The object is also pinned while it <i>may</i> have such changes: from the time a caller obtains an untracked part,

@@ -87,12 +87,12 @@ public final class AliasedParts {
     }
 
     /**
-     * Rejects a record that is encoded, but not yet appended, if it adds a part that another object still contains. That
-     * applies to all parts if either object is in a shared store: other processes load two copies, whose updates would
-     * overwrite each other here. Elsewhere it applies to the parts that one transaction adds to both.
+     * Rejects a record that is encoded, but not yet appended, if it adds a part that another object still contains.
+     * That applies to all parts if either object is in a shared store: other processes load two copies, whose updates
+     * would overwrite each other here. Elsewhere it applies to the parts that one transaction adds to both.
      *
-     * <p>Only a search distinguishes such a part from one that has moved, so a move takes time proportional to the state
-     * of its former owner.
+     * <p>Only a search distinguishes such a part from one that has moved, so a move takes time proportional to the
+     * state of its former owner.
      *
      * @param call names the call in the message
      */

@@ -21,9 +21,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one commit in the {@linkplain VerificationMode verification mode}. It reads the object's newest checkpoint and its
- * records from the store, applies the record that is about to be appended, and decodes the result. So a wrong record is
- * never written. The caller holds the object's lock.
+ * Checks one commit in the {@linkplain VerificationMode verification mode}. It reads the object's newest checkpoint and
+ * its records from the store, applies the record that is about to be appended, and decodes the result. So a wrong
+ * record is never written. The caller holds the object's lock.
  */
 final class CommitVerification {
 

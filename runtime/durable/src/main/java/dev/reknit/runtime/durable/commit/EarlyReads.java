@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record is <i>awaited</i> if its call returns only once the record is durable. Such a call releases the object's
  * lock before its record is durable, so that the next calls share the fsync. Meanwhile other threads can read changes
- * that a crash would lose. A call whose outcome may depend only on durable changes ({@link ReadDurability#SAFE}) waits for that
- * record. Other reads do not, since each would wait for an fsync while the object is being written. Instead, the first
- * such read is reported, and so is the first read without the lock that overlaps a call.
+ * that a crash would lose. A call whose outcome may depend only on durable changes ({@link ReadDurability#SAFE}) waits
+ * for that record. Other reads do not, since each would wait for an fsync while the object is being written. Instead,
+ * the first such read is reported, and so is the first read without the lock that overlaps a call.
  */
 public final class EarlyReads {
     private final ObjectContext object;

@@ -191,7 +191,7 @@ final class OtherOwners {
         ObjectContext owner = journal.object();
         boolean wasInterrupted = Thread.interrupted();
         try {
-            // A part with a mark is reported through its keeper. The others have to be reported here.
+            // A part with a mark is reported through its change tracker. The others have to be reported here.
             parts.stream().filter(each -> !(each instanceof Marked)).forEach(journal.forCommit()::written);
             runWhenIdle(journal, () -> {
                 if (owner.saves()) {

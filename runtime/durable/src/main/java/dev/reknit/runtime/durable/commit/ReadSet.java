@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Idea.</b> Writes are locked, and reads are validated (Kung and Robinson, "On Optimistic Methods for Concurrency
  * Control", TODS 1981). The first read of an object notes its {@linkplain InstanceLock#version version}. That version
- * must be the same when the call locks the object, or else when its body has ended, at a moment when no other call holds
- * the object. The call has all its locks by then, so it is serialized at the start of {@link #validate}.
+ * must be the same when the call locks the object, or else when its body has ended, at a moment when no other call
+ * holds the object. The call has all its locks by then, so it is serialized at the start of {@link #validate}.
  *
  * <p><b>Why not shared locks.</b> Readers would write to a common lock, and a writer would wait for the slowest of
  * them. Two calls that read and then change one object would fail either way.
@@ -49,9 +49,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The thread's previous call of the method had a conflict, so that a repetition does not starve.
  * </ul>
  *
- * <p><b>Held parts.</b> A call may read a part that its caller has obtained earlier. The part's mark names an owner, but
- * a removed part keeps its mark. So such a read neither waits nor locks, and conflicts only if a search still finds the
- * part in an owner that has changed. A search also precedes the lock for a change of such a part.
+ * <p><b>Held parts.</b> A call may read a part that its caller has obtained earlier. The part's mark names an owner,
+ * but a removed part keeps its mark. So such a read neither waits nor locks, and conflicts only if a search still finds
+ * the part in an owner that has changed. A search also precedes the lock for a change of such a part.
  */
 public final class ReadSet extends ReadLog {
     /** The method whose last call on this thread had a conflict. */
@@ -144,7 +144,7 @@ public final class ReadSet extends ReadLog {
 
     /**
      * Locks the shared object, if any, whose state has had a part. While that object is reloaded, the part's mark names
-     * a closed keeper or none, and only the end of the reload shows whether the part has kept its place.
+     * a closed change tracker or none, and only the end of the reload shows whether the part has kept its place.
      */
     private void readAfterReload(Marked part) {
         if (sharedOwnerOf(part) instanceof Marked owner) {
@@ -406,8 +406,8 @@ public final class ReadSet extends ReadLog {
     }
 
     /**
-     * Ends the call's reads, after its body has thrown. Returns the exception that replaces the body's, if that may stem
-     * from a state in the middle of another call; otherwise null.
+     * Ends the call's reads, after its body has thrown. Returns the exception that replaces the body's, if that may
+     * stem from a state in the middle of another call; otherwise null.
      */
     public @Nullable RuntimeException validateAfter(Throwable failure) {
         try {

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The decider, or the only participant, gets {@link #decide} and {@link #awaitDecision}.
  *   <li>Any other participant gets {@link #prepare} and {@link #awaitPrepared}, and {@link #finish} once the decision
  *       is durable. It skips the wait after {@link #commitsWithDecision}, which means that its journal is in the
- *       deciding database. If the outcome is unknown, {@link #resolveLater} hands over to an {@link InDoubtTransaction}, or
- *       {@link #doubt} closes the objects.
+ *       deciding database. If the outcome is unknown, {@link #resolveLater} hands over to an
+ *       {@link InDoubtTransaction}, or {@link #doubt} closes the objects.
  *   <li>An object of a shared store whose record commits in the deciding database transaction gets {@link #stage} and
  *       {@link #finish}.
  * </ul>
@@ -165,8 +165,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     /**
      * Encodes and appends the changes. {@code otherParticipants} names the decider in a prepare record, and the
-     * prepared participants in a decision. Only a {@link TransactionRecord} can name other participants or removed objects;
-     * without either, a redo record suffices.
+     * prepared participants in a decision. Only a {@link TransactionRecord} can name other participants or removed
+     * objects; without either, a redo record suffices.
      */
     private void writeChanges(AtomicUnit unit, Kind kind, List<String> otherParticipants) {
         changes.encode();

@@ -59,7 +59,7 @@ public final class TransactionChanges implements ChangedObjects {
     /** The journals of the {@link #targets}. */
     private final List<CallJournal> locked = new ArrayList<>(4);
 
-    /** The {@link #locked} journals, by the keeper that identifies the owner of a tracked part. */
+    /** The {@link #locked} journals, by the change tracker that identifies the owner of a tracked part. */
     private final Map<ChangeTracker, CallJournal> byTracker = new IdentityHashMap<>(4);
 
     /** The {@link #locked} journals that must commit, because their objects have changed or may have. */

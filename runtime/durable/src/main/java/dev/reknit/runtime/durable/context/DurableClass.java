@@ -121,7 +121,9 @@ public record DurableClass(
                 findKeyGetter(lookup));
     }
 
-    /** Returns whether a class with {@link Checkpointed} has a current or former name, without initializing the class. */
+    /**
+     * Returns whether a class with {@link Checkpointed} has a current or former name, without initializing the class.
+     */
     public static boolean isNamed(Class<?> type, String name) {
         String declared = type.getAnnotation(Checkpointed.class).name();
         FormerNames former = type.getAnnotation(FormerNames.class);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An object of a {@linkplain dev.reknit.runtime.durable shared store} that no process owns: each may hold a copy, and
  * call it. A call locks its row in the database, and catches up if another process has changed it. Getters take no
- * lock: they compare the copy's version with the row's. As a {@link CrossProcessLock}, it extends the object's lock to those
- * processes. Thread-safe.
+ * lock: they compare the copy's version with the row's. As a {@link CrossProcessLock}, it extends the object's lock to
+ * those processes. Thread-safe.
  */
 public interface MovableObject extends CrossProcessLock {
     /** Locks the row, takes the object's lock by running {@code lock}, and brings the state up to date. */

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Removes an object by appending a tombstone to the log. Unlike a {@link Deletion}, it does not erase the object's
  * data, which stays on disk until compaction drops it.
  *
- * <p>A removal first reserves the object's identities in {@link LiveObjects}, so that no new object recovers the old state.
- * The thread that ends the removal frees them: the checkpoint writer if there are files to discard, and otherwise the
- * caller.
+ * <p>A removal first reserves the object's identities in {@link LiveObjects}, so that no new object recovers the old
+ * state. The thread that ends the removal frees them: the checkpoint writer if there are files to discard, and
+ * otherwise the caller.
  */
 final class Removal {
     private final DurableStore store;

@@ -9,8 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable file with the compacted journal records of many objects, sorted by identity. The store, backups and shipping treat a pack as a snapshot file. It consists of a head, blocks of entries, an
- * end record, the index, and a trailer with the offset of the index. Thread-safe.
+ * An immutable file with the compacted journal records of many objects, sorted by identity. The store, backups and
+ * shipping treat a pack as a snapshot file. It consists of a head, blocks of entries, an end record, the index, and a
+ * trailer with the offset of the index. Thread-safe.
  */
 public final class Pack {
     /** The type of the first record, which lists the packs that this one builds on. */

@@ -30,8 +30,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the one live object for each key of a class, and loads it if there is none. A class without a key has the single
- * key {@link #NO_KEY}. Thread-safe.
+ * Finds the one live object for each key of a class, and loads it if there is none. A class without a key has the
+ * single key {@link #NO_KEY}. Thread-safe.
  *
  * <p>After a cache miss, the thread that first puts an {@code Activation} into {@link #loading} loads the object; other
  * threads wait for it, and then try the cache again. Loading reuses an instance that is still alive, such as an evicted

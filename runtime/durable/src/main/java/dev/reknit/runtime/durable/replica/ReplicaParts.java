@@ -31,7 +31,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     private final Object self;
     private final Identity identity;
     /**
-     * Numbers the objects of the state, the <i>parts</i>. Its <i>keeper</i> watches them, and reports to {@link
+     * Numbers the objects of the state, the <i>parts</i>. Its change tracker watches them, and reports to {@link
      * #written}.
      */
     private final ObjectTable table = new ObjectTable(this);
@@ -142,8 +142,8 @@ final class ReplicaParts implements ObjectTable.Listener {
     }
 
     /**
-     * Returns whether an object is a part. A woven object has a <i>mark</i> that names its keeper. Any other is known
-     * only to the table, which is therefore first updated with the new parts.
+     * Returns whether an object is a part. A woven object has a <i>mark</i> that names its change tracker. Any other is
+     * known only to the table, which is therefore first updated with the new parts.
      */
     private boolean lookUpPart(Object object) {
         // The undo log passes an Undo in place of an object that it cannot identify, which may be a part.

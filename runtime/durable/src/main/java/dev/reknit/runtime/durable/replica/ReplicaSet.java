@@ -27,7 +27,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas behind one proxy (the <i>front</i>): which is the primary, and how the others get its state.
+ * The replicas behind one proxy: which is the primary, and how the others get its state.
  *
  * <p><b>Idea.</b> The store knows one durable object. Its {@link DurableObject} is a <i>place</i> with the lock, the
  * journal and the checkpoint triggers, which the primary occupies and the proxy shares. So policies, lock and journal

@@ -88,8 +88,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private final DurableClass type;
     private final Member member;
     /**
-     * Tracks the objects of the state; its {@code keeper()} is notified of writes to them. Each {@link #load} replaces
-     * it.
+     * Tracks the objects of the state; its {@code changeTracker()} is notified of writes to them. Each {@link #load}
+     * replaces it.
      */
     private volatile ReplicaParts parts;
 
@@ -506,7 +506,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             fill(decoding, image);
             decoding.loader().finals().discarded().forEach(this::reportReplaced);
             stateBytes = state.length;
-            // Retire the keeper only now: filling the parts of a retired keeper is reported as a lost write.
+            // Retire the change tracker only now: filling the parts of a retired tracker is reported as a lost write.
             parts.changeTracker().retire();
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();

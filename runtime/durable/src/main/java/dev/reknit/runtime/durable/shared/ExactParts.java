@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * discarded, and the reload restores the stored state. It replaces a part that a comparison has found, so the editor
  * keeps an outdated one, which no call can store.
  *
- * <p>Reflection bypasses the barriers, and an {@linkplain dev.reknit.runtime.encoding.write.ReflectiveWriteScan audit} of all woven parts
- * is too expensive for each call. So a part is compared whenever it could reach the store: before a call first changes
- * or copies it, and before a checkpoint. To undo an edit early, each lock also audits a small state, or else the last
- * result that a query has returned.
+ * <p>Reflection bypasses the barriers, and an {@linkplain dev.reknit.runtime.encoding.write.ReflectiveWriteScan audit}
+ * of all woven parts is too expensive for each call. So a part is compared whenever it could reach the store: before a
+ * call first changes or copies it, and before a checkpoint. To undo an edit early, each lock also audits a small state,
+ * or else the last result that a query has returned.
  */
 final class ExactParts {
     /** The work of an audit that is cheap compared with locking a row: about a hundred parts. */
@@ -115,7 +115,9 @@ final class ExactParts {
         return copy.isUpdating() || UndoLog.readPaused(() -> walk.reaches(part)) || walk.isIncomplete();
     }
 
-    /** Compares a woven part at its first use by a call, whose commit would store an earlier edit along with its own. */
+    /**
+     * Compares a woven part at its first use by a call, whose commit would store an earlier edit along with its own.
+     */
     private void examine(Marked part) {
         // Any other state was audited completely when it was locked.
         if (isLarge && isInitialized && state().object().isLocked() && !copy.isUpdating()) {

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code add} registers each object, once it is locked and up to date.
  *   <li>In an atomic call, the participants of the changed objects call {@code send}, and later {@code committed}.
  *   <li>Any other call ends with {@link #commit}, whose failure still rolls it back.
- *   <li>When the outermost call has ended, {@link #complete} commits what has not been sent, unless the call has failed.
- *       In any case it then unlocks the objects.
+ *   <li>When the outermost call has ended, {@link #complete} commits what has not been sent, unless the call has
+ *       failed. In any case it then unlocks the objects.
  * </ol>
  *
  * <p>Rows that were sent but not committed have failed, or have an unknown outcome, so their images are discarded.

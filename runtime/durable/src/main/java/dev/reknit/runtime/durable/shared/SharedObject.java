@@ -68,9 +68,9 @@ import org.jspecify.annotations.Nullable;
  * deliveries use it, so nothing reaches the database without the row lock. Getters and read-only calls lock no row.
  *
  * <p>The rest of the runtime sees only this class, through one interface for each role; the section comments name them.
- * {@link MovableObject} extends {@link CrossProcessLock}, which the object's lock calls. This class delegates to an {@link
- * ObjectCopy}, which holds and updates the state in memory; to {@link CommittedReads}, which runs getters; and to
- * {@link SharedCheckpoints}.
+ * {@link MovableObject} extends {@link CrossProcessLock}, which the object's lock calls. This class delegates to an
+ * {@link ObjectCopy}, which holds and updates the state in memory; to {@link CommittedReads}, which runs getters; and
+ * to {@link SharedCheckpoints}.
  */
 final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests, SharedOutboxes {
     /** How long {@link #trySaveConstructed} waits for the row. */

@@ -28,7 +28,7 @@ import java.util.Set;
  * is loaded or run. Not thread-safe.
  *
  * <p>The caller passes all records to {@link #record}, and then asks for each object as a {@link #node}. The stored
- * bytes of an object have its fields, and then its elements or entries. Further <i>pieces</i> may follow, each of which
+ * bytes of an object have its fields, and then its elements or entries. Further <i>chunks</i> may follow, each of which
  * continues those contents, or changes them by key. Alternatively, {@link #arguments} reads the arguments of one call,
  * whose objects then replace all earlier ones.
  */
@@ -139,7 +139,7 @@ public final class StateTree {
 
     // ---- entries and elements
 
-    /** Reads the entries that follow a map's fields, and applies its pieces. */
+    /** Reads the entries that follow a map's fields, and applies its chunks. */
     private Map<StateNode, StateNode> allEntries(int slot, ByteInput in) {
         Map<StateNode, StateNode> entries = new LinkedHashMap<>();
         entries(in, entries);
@@ -156,7 +156,7 @@ public final class StateTree {
         }
     }
 
-    /** Applies a piece that follows the stored bytes of a map: either more entries, or changes by key. */
+    /** Applies a chunk that follows the stored bytes of a map: either more entries, or changes by key. */
     private void applyToMap(Chunk chunk, Map<StateNode, StateNode> to) {
         ByteInput in = stored.input(chunk);
         if (chunk.kind() == DescriptorTable.MORE) {
@@ -174,7 +174,7 @@ public final class StateTree {
         }
     }
 
-    /** Reads the elements that follow the fields of a collection or array, and applies its pieces. */
+    /** Reads the elements that follow the fields of a collection or array, and applies its chunks. */
     private List<StateNode> allElements(int slot, Descriptor type, ByteInput in) {
         List<StateNode> elements = new ArrayList<>();
         elements(type, in, elements);

@@ -67,7 +67,9 @@ final class BlockingQueues {
         ALL.put(type, ElementsSerializer.of(type, type.getName(), basis, comparesElements));
     }
 
-    /** Returns the capacity. A consumer may take an element between two reads, so they are repeated until they agree. */
+    /**
+     * Returns the capacity. A consumer may take an element between two reads, so they are repeated until they agree.
+     */
     private static int capacity(BlockingQueue<?> queue) {
         while (true) {
             int size = queue.size();

@@ -43,13 +43,13 @@ import java.util.function.IntPredicate;
  *       #refillDefective} refills the <i>defective</i> collections: those that lack entries, or cannot find their keys.
  * </ol>
  *
- * <p>The contents of an object begin in its own record, and may continue in further <i>pieces</i>. A piece has either
+ * <p>The contents of an object begin in its own record, and may continue in further <i>chunks</i>. A chunk has either
  * more elements, or changes by key.
  */
 final class DeferredContents {
     private static final int MAX_PASSES = 10;
 
-    /** The index that stands for an object's own record, which precedes its further pieces. */
+    /** The index that stands for an object's own record, which precedes its further chunks. */
     static final int OWN_RECORD = -1;
 
     private final ObjectLoader loader;
@@ -127,8 +127,8 @@ final class DeferredContents {
     /**
      * Adds contents until they end, or the serializer has to wait for a key.
      *
-     * @param firstPiece the index of the piece to begin with, or {@link #OWN_RECORD}
-     * @param at the offset in that piece
+     * @param firstPiece the index of the chunk to begin with, or {@link #OWN_RECORD}
+     * @param at the offset in that chunk
      * @param count the number of elements that were already added
      */
     void fillFrom(int slot, int firstPiece, int at, int count) {
@@ -141,7 +141,7 @@ final class DeferredContents {
         ListOfKeys keys = null;
         // The contents of a removed field's collection may have unknown classes.
         loader.setLenient(loader.isLenient(slot));
-        StateReader.Place place = reader.leave(); // The reader returns to this position after each piece.
+        StateReader.Place place = reader.leave(); // The reader returns to this position after each chunk.
         for (int i = firstPiece; i < chunks.size(); i++) {
             Chunk chunk = i == OWN_RECORD
                     ? new Chunk(DescriptorTable.MORE, slots.parts[slot], at, slots.ends[slot])
@@ -175,7 +175,7 @@ final class DeferredContents {
         }
     }
 
-    /** Adds the elements or entries of one piece to the {@code count} earlier ones, and returns the new total. */
+    /** Adds the elements or entries of one chunk to the {@code count} earlier ones, and returns the new total. */
     private int addElements(int slot, Object made, Serializer serializer, int count) {
         // A library's serialized form is read at once, into an object that may still be blank, so it is not counted.
         int keysBefore = serializer instanceof FormSerializer ? -1 : keyCount(serializer.withoutOverrides(made));

@@ -321,7 +321,9 @@ final class FinalFields {
         };
     }
 
-    /** Returns the string form of a final field's value; null if there is no such field, or its value has an identity. */
+    /**
+     * Returns the string form of a final field's value; null if there is no such field, or its value has an identity.
+     */
     private static @Nullable String plainValue(Object holder, Shape.Field saved) {
         Field field = BY_NAME.get(holder.getClass()).get(saved.name());
         if (field == null || !field.trySetAccessible()) {

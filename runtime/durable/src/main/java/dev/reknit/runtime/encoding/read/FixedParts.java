@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  * elements of a set by class and final fields, and everything else by position. Each rule ends in {@link #pair}.
  *
  * <p>There are two modes. Without a {@link Pairing}, the immutable object stays, as the comparator of a constructed
- * collection does. Each mutable part must then be filled, and one without a counterpart fails the load. With a {@code Pairing}, the immutable object will be
- * replaced, so a part without a counterpart is simply created from its record.
+ * collection does. Each mutable part must then be filled, and one without a counterpart fails the load. With a
+ * {@code Pairing}, the immutable object will be replaced, so a part without a counterpart is simply created from its
+ * record.
  */
 final class FixedParts {
     private final ObjectLoader loader;

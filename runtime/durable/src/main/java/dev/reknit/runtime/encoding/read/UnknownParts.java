@@ -118,7 +118,7 @@ final class UnknownParts {
         return scanFields(type, in, targets) || scanContents(slot, type.descriptor.contents(), in, targets);
     }
 
-    /** Scans the elements or entries that remain in an object's record, and those in its further pieces. */
+    /** Scans the elements or entries that remain in an object's record, and those in its further chunks. */
     private boolean scanContents(int slot, Contents contents, ByteInput in, List<Integer> targets) {
         if (contents != Contents.ELEMENTS && contents != Contents.ENTRIES) {
             return false;

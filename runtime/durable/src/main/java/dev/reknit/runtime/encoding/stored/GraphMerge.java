@@ -150,7 +150,7 @@ public final class GraphMerge {
     }
 
     /**
-     * Writes one object with the pieces that follow its record: changes by key are folded into the contents, and
+     * Writes one object with the chunks that follow its record: changes by key are folded into the contents, and
      * otherwise the continuations are copied.
      */
     private void writeSlot(int slot, RecordOutput output) {

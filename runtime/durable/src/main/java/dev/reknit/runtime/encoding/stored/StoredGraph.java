@@ -183,7 +183,7 @@ public final class StoredGraph {
                 observer.entry(slot, type, new ByteInput(in.bytes, from, from + length));
             }
             // The first byte of changes is their kind. Plain changes by key have none: they begin with 0 or 1, which is
-            // below EDITS, and are kept as a piece.
+            // below EDITS, and are kept as a chunk.
             if (type == DescriptorTable.CHANGES && length > 0 && in.bytes[from] >= EditEntries.EDITS) {
                 collectEdit(slot, part, new ByteInput(in.bytes, from, from + length));
             } else if (type < DescriptorTable.FIRST) {
@@ -194,7 +194,7 @@ public final class StoredGraph {
         }
     }
 
-    /** Makes an entry with a whole object the record of its slot. It supersedes all earlier pieces and edits. */
+    /** Makes an entry with a whole object the record of its slot. It supersedes all earlier chunks and edits. */
     private void replaceObject(int slot, int classNumber, int part, int from, int to) {
         stored(classNumber); // Throws if the class is not described.
         supersede(slot);
@@ -295,7 +295,7 @@ public final class StoredGraph {
         return chunks.isEmpty() ? List.of() : chunks.getOrDefault(slot, List.of());
     }
 
-    /** Returns the first piece of an object, without applying its pending edits; null if it has none. */
+    /** Returns the first chunk of an object, without applying its pending edits; null if it has none. */
     @Nullable
     Chunk firstChunk(int slot) {
         List<Chunk> more = chunks.get(slot);
@@ -426,7 +426,7 @@ public final class StoredGraph {
     }
 
     /**
-     * Makes the edited body of a collection its record and its first pieces. Later changes by key remain behind them.
+     * Makes the edited body of a collection its record and its first chunks. Later changes by key remain behind them.
      */
     private void recordEdited(int slot, PieceTable contents) {
         int part = addPart(contents.body());
@@ -457,7 +457,7 @@ public final class StoredGraph {
         replaceRecord(slot, chunks);
     }
 
-    /** Makes the first chunk the object's record, and the others its pieces. */
+    /** Makes the first chunk the object's record, and the others its further chunks. */
     private void replaceRecord(int slot, List<byte[]> chunks) {
         supersede(slot);
         slots.record(slot, slots.classes[slot], addPart(chunks.get(0)), 0, chunks.get(0).length);
@@ -475,7 +475,7 @@ public final class StoredGraph {
 
     // ---- discarding bytes
 
-    /** Removes the pieces of an object, and counts them and its record as garbage for {@link #compact}. */
+    /** Removes the further chunks of an object, and counts them and its record as garbage for {@link #compact}. */
     private void supersede(int slot) {
         if (hasRecord(slot)) {
             supersededBytes += slots.ends[slot] - slots.starts[slot];
@@ -496,7 +496,7 @@ public final class StoredGraph {
         for (int slot = 0; slot < slots.count(); slot++) {
             int type = slots.classes[slot];
             if (type != 0) {
-                // The object's record is wrapped in a piece only to pass its range.
+                // The object's record is wrapped in a chunk only to pass its range.
                 Chunk now = packer.copy(
                         new Chunk(DescriptorTable.MORE, slots.parts[slot], slots.starts[slot], slots.ends[slot]));
                 slots.record(slot, type, now.part, now.from, now.to);
@@ -507,7 +507,7 @@ public final class StoredGraph {
         supersededBytes = 0;
     }
 
-    /** Copies pieces from the old arrays into new ones, without gaps. */
+    /** Copies chunks from the old arrays into new ones, without gaps. */
     private final class Packer {
         private final List<byte[]> from;
         private byte[] last = new byte[0];

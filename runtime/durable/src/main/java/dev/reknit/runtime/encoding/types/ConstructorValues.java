@@ -230,8 +230,8 @@ public final class ConstructorValues {
     }
 
     /**
-     * Writes a whole name. It is preceded by the ordinary name that the same field has given to the comparator, if there
-     * is one. No reader uses that index, but the members of a cluster compare the hashes of these bytes.
+     * Writes a whole name. It is preceded by the ordinary name that the same field has given to the comparator, if
+     * there is one. No reader uses that index, but the members of a cluster compare the hashes of these bytes.
      */
     private static void writeWholeName(Object order, Name name, StateWriter to) {
         boolean isConstant = ComparatorConstants.isConstant(name);

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps recovery from leaving a field unset that is {@linkplain Ephemerals#includes(Field) ephemeral without an annotation
- * of its own}, since the code of its class does not expect that. Such a field keeps its value only in a
+ * Keeps recovery from leaving a field unset that is {@linkplain Ephemerals#includes(Field) ephemeral without an
+ * annotation of its own}, since the code of its class does not expect that. Such a field keeps its value only in a
  * <i>constructed</i> object: the durable object, or one that a chain of final fields leads to. Recovery fills those in
  * place, and creates all others without a constructor.
  *

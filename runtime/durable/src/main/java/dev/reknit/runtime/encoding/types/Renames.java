@@ -29,8 +29,8 @@ public final class Renames {
     private Renames() {}
 
     /**
-     * Returns a rejection for each stored field that its class has lost, if the class has gained a field for such values.
-     * The subject is the stored field. A class that no read has resolved has none.
+     * Returns a rejection for each stored field that its class has lost, if the class has gained a field for such
+     * values. The subject is the stored field. A class that no read has resolved has none.
      */
     public static List<Difference> ofFields(StoredClass stored, StateTypes types) {
         ResolvedClass resolved = ResolvedClass.of(stored);

@@ -136,8 +136,8 @@ public final class Serializers {
     }
 
     /**
-     * Returns whether a field of a JDK type can hold an object that can be saved: the type or a subtype has a serializer,
-     * or the application can implement it.
+     * Returns whether a field of a JDK type can hold an object that can be saved: the type or a subtype has a
+     * serializer, or the application can implement it.
      */
     public static boolean canHoldSaved(Class<?> declared) {
         return declared.isInterface()

@@ -42,7 +42,9 @@ public final class UnsavedFields {
 
     private UnsavedFields() {}
 
-    /** Stops the warning about unset fields in an environment, so that a later recovery in this process still logs it. */
+    /**
+     * Stops the warning about unset fields in an environment, so that a later recovery in this process still logs it.
+     */
     public static void silence(Environment environment) {
         var unused = environment.part(UnsavedFields.class, any -> new UnsavedFields());
     }

@@ -4,11 +4,12 @@
  *
  * <ul>
  *   <li>Woven classes and other classes of the application: {@code SaveableSerializer}, {@code ConstantSerializer},
- *       {@code GeneratedSubclassSerializer}, {@code OwnerSerializer}, {@code RecordSerializer}, {@code CopiedComponent},
- *       {@code EnumSerializer}, {@code ArraySerializer}, {@code SaveableLock}, {@code UnwovenParts}.
- *   <li>Library classes: {@code LibraryTypes} chooses between {@code FieldsSerializer} and {@code FormSerializer}, which
- *       uses {@code FormWriter}, {@code FormOutput}, {@code FormReader}, {@code FormInput}, {@code SerialClass} and
- *       {@code Instances}. Classes with a codec: {@code Codecs}, {@code CodecSerializer}.
+ *       {@code GeneratedSubclassSerializer}, {@code OwnerSerializer}, {@code RecordSerializer},
+ *       {@code CopiedComponent}, {@code EnumSerializer}, {@code ArraySerializer}, {@code SaveableLock},
+ *       {@code UnwovenParts}.
+ *   <li>Library classes: {@code LibraryTypes} chooses between {@code FieldsSerializer} and {@code FormSerializer},
+ *       which uses {@code FormWriter}, {@code FormOutput}, {@code FormReader}, {@code FormInput}, {@code SerialClass}
+ *       and {@code Instances}. Classes with a codec: {@code Codecs}, {@code CodecSerializer}.
  *   <li>Classes that have changed: {@code ResolvedClass}, {@code FieldMapping}, {@code ChangedFields},
  *       {@code Conversion}.
  *   <li>Declared and generic types: {@code DeclaredTypes}, {@code ResolvedType}, {@code ElementTypes},

@@ -117,8 +117,8 @@ public final class EditHistories {
     }
 
     /**
-     * Causes each object to be written whole at its next change. Keeps the field histories, which an {@link ReflectiveWriteScan}
-     * compares with the objects to find unreported writes.
+     * Causes each object to be written whole at its next change. Keeps the field histories, which a
+     * {@link ReflectiveWriteScan} compares with the objects to find unreported writes.
      */
     public void forgetEdits() {
         byNumber.values().removeIf(EditHistory.class::isInstance);

@@ -114,7 +114,7 @@ public final class EncodingVerifier {
     /** Compares an object with the next whole entry and its continuations, and returns the {@link #result}. */
     private long compare(Object next, boolean isSkipped) {
         int type = nextEntry();
-        // Entries with changes are verified by lookAtKeys and compareEdited.
+        // Entries with changes are verified by verifyKeys and compareEdited.
         while (type == DescriptorTable.CHANGES) {
             skipEntry();
             type = nextEntry();
@@ -144,7 +144,7 @@ public final class EncodingVerifier {
         if (!isSkipped
                 && next instanceof Saveable
                 && table.histories().get(table.number(next)) instanceof FieldHistory fields) {
-            // An Audit, the later search for writes by reflection, examines only objects that have a fingerprint.
+            // A later ReflectiveWriteScan examines only objects that have a fingerprint.
             if (!table.fingerprints().has(fields.number) && table.trial().write(next)) {
                 table.storeFingerprint(next);
             }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The registry of the objects in one <i>graph</i>: a durable object with the objects that it leads to. It gives each
  * object an id, its <i>number</i>, knows which objects are saved, and arranges that their changes are detected. The
- * caller holds the graph's lock. Only the {@link #changeTracker() keeper} may be notified from any thread.
+ * caller holds the graph's lock. Only the {@link #changeTracker() tracker} may be notified from any thread.
  *
  * <h2>Numbers</h2>
  *
@@ -61,9 +61,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An object may be in several graphs, but its mark has only one number. The table whose number is in the mark is the
  * object's <i>owner</i>, and the other tables are its <i>sharers</i>.
  *
- * <p>Some methods have older names. To <i>forget</i> an object is to mark it as unsaved, to <i>look</i> is to compare,
- * a <i>print</i> is a fingerprint, and to <i>let go</i> is to hold weakly. A <i>foreign</i> object may be in other
- * graphs.
+ * <p>To <i>forget</i> an object is to mark it as unsaved, and to <i>release</i> it is to hold it weakly. A
+ * <i>foreign</i> object may be in other graphs.
  */
 public final class ObjectTable extends Numbers {
     /** Receives the writes of the watched objects, and reads and writes their marks. */
@@ -74,7 +73,7 @@ public final class ObjectTable extends Numbers {
     /** Numbers the classes of the encoded objects. */
     private final ClassTable classes = new ClassTable();
 
-    /** Encodes one object into a scratch buffer; {@code trial.print()} is then its fingerprint. */
+    /** Encodes one object into a scratch buffer; {@code trial.fingerprint()} is then its fingerprint. */
     private final TrialEncoding trial = new TrialEncoding(this);
 
     /** Whether this table only reads a graph that another table owns, and so must not change the marks. */
@@ -114,7 +113,8 @@ public final class ObjectTable extends Numbers {
     // ---- data of single features, which the numbering does not depend on
 
     /**
-     * The fingerprints of the saved woven objects. Unlike those in {@link #compared}, only an {@link ReflectiveWriteScan} reads them.
+     * The fingerprints of the saved woven objects. Unlike those in {@link #compared}, only a
+     * {@link ReflectiveWriteScan} reads them.
      */
     private Fingerprints auditFingerprints = new Fingerprints();
 
@@ -203,12 +203,14 @@ public final class ObjectTable extends Numbers {
         classes.allow(readable);
     }
 
-    /** Returns the keeper that this table's marks refer to. */
+    /** Returns the change tracker that this table's marks refer to. */
     public ChangeTracker changeTracker() {
         return changeTracker;
     }
 
-    /** Returns the listener behind a keeper, or null if the keeper does not belong to an {@code ObjectTable}. */
+    /**
+     * Returns the listener behind a change tracker, or null if the tracker does not belong to an {@code ObjectTable}.
+     */
     public static @Nullable Listener listener(ChangeTracker tracker) {
         return tracker instanceof TableChangeTracker own ? own.listener : null;
     }
@@ -635,8 +637,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /**
-     * Stores the current fingerprint of a woven object, with which an {@link ReflectiveWriteScan} later compares it. Does nothing for
-     * other objects.
+     * Stores the current fingerprint of a woven object, with which a {@link ReflectiveWriteScan} later compares it.
+     * Does nothing for other objects.
      */
     public void expect(Object object) {
         long number = wovenNumber(object);

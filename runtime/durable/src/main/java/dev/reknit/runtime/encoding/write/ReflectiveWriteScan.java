@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 /**
  * Detects writes by reflection, which bypass all write barriers: finds the woven objects of a
  * {@linkplain dev.reknit.runtime.encoding graph} that differ from their saved contents although no write was reported.
- * The caller holds the graph's lock, and has finished the {@linkplain EncodingVerifier verification} of earlier encodings.
- * The audit may run in increments; it then misses objects that move in between.
+ * The caller holds the graph's lock, and has finished the {@linkplain EncodingVerifier verification} of earlier
+ * encodings. The scan may run in increments; it then misses objects that move in between.
  */
 public final class ReflectiveWriteScan {
     /** The work of visiting one object, expressed as the number of bytes that can be read in the same time. */
@@ -24,14 +24,14 @@ public final class ReflectiveWriteScan {
     /** The number of visited objects that have a fingerprint, which is a hash of their saved bytes. */
     private long fingerprintsVisited;
 
-    /** Creates an audit that has not started. */
+    /** Creates a scan that has not started. */
     public ReflectiveWriteScan(ObjectTable table, Object root) {
         this.table = table;
         this.walk = new GraphWalk(table, root);
     }
 
     /**
-     * Returns whether the audit is complete. The audit stops after the last woven object, even if millions of other
+     * Returns whether the scan is complete. The scan stops after the last woven object, even if millions of other
      * values remain unvisited.
      */
     public boolean isDone() {

@@ -82,8 +82,8 @@ final class TableChangeTracker extends ChangeTracker {
     }
 
     /**
-     * Shares the unmarked objects that a shared holder leads to, such as arrays and dates, with the holder's keepers.
-     * Unlike the notifications, this requires the graph's lock, since it uses the table's scratch encoder.
+     * Shares the unmarked objects that a shared holder leads to, such as arrays and dates, with the holder's change
+     * trackers. Unlike the notifications, this requires the graph's lock, since it uses the table's scratch encoder.
      */
     void shareUnmarkedWithin(Object holder, ObjectTable table) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
@@ -108,7 +108,7 @@ final class TableChangeTracker extends ChangeTracker {
             Object next = walk.next();
             if (parts.remove(next)) {
                 if (next instanceof Marked marked && number(marked) != 0) {
-                    boolean unused = takeOver(marked, number(marked)); // If it fails, this keeper remains a sharer.
+                    boolean unused = takeOver(marked, number(marked)); // If it fails, this change tracker remains a sharer.
                 }
                 reached.accept(next);
             }

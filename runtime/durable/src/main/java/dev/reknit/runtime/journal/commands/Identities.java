@@ -47,7 +47,8 @@ public final class Identities implements CallEncoding.Known {
     /**
      * Returns whether an object is a part of the state, and if so notes its index and number for the entry. A
      * checkpoint may be logged to give a number to a part that has none. A part with a number is {@linkplain
-     * UndoLog#copyReadElement reported to the undo log}, since the call can change it without reading it from the state.
+     * UndoLog#copyReadElement reported to the undo log}, since the call can change it without reading it from the
+     * state.
      */
     @Override
     public boolean has(Object object, long index) {

@@ -353,7 +353,8 @@ public final class Journal {
     }
 
     /**
-     * Appends the entry of the prepared call, after it has returned and {@linkplain #lastDigest its digest} was computed.
+     * Appends the entry of the prepared call, after it has returned and {@linkplain #lastDigest its digest} was
+     * computed.
      *
      * @throws StoreException if the entry was not appended; the caller rolls the call back
      */
@@ -416,7 +417,9 @@ public final class Journal {
         return objectLog.abort(target);
     }
 
-    /** Appends a declaration with the methods, the region, and the argument classes that are not yet declared. */
+    /**
+     * Appends a declaration with the methods, the locale defaults, and the argument classes that are not yet declared.
+     */
     private void declare() {
         CommandBuffers reused = buffers();
         int known = refreshDeclaredClassCount();

@@ -207,8 +207,8 @@ public final class JournalGate {
      * One call of a journaled method, for one thread. This class itself only ends the scope, as needed for a call that
      * writes no record of its own.
      *
-     * <p>It extends {@code UndoGroup}, a group of objects in the undo log, because a command puts itself into that log to
-     * report the objects among its arguments.
+     * <p>It extends {@code UndoGroup}, a group of objects in the undo log, because a command puts itself into that log
+     * to report the objects among its arguments.
      */
     public static class JournaledCall extends UndoGroup {
         private final Scope scope;

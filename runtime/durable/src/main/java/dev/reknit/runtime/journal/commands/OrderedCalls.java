@@ -51,7 +51,7 @@ public final class OrderedCalls {
     // The layout of an encoded call:
     // 1. Optionally, SECRET_MARKER and a UuidSecret, which withSecret() prepends.
     // 2. The "head": the method's name, version, signature and parameter names.
-    // 3. The random seed, and the "region": the time zone and two locales.
+    // 3. The random seed, and the locale defaults: the time zone and two locales.
     // 4. Optionally, NOTES_MARKER and the FieldNotes.
     // 5. The length of the class descriptors, the descriptors, and the values.
     // An encoded result consists of 4 and 5. The two markers are read at different places, so they can be equal.
@@ -190,7 +190,7 @@ public final class OrderedCalls {
         }
     }
 
-    /** Returns a whole call: its head, a new random seed, the region, and the arguments with their classes. */
+    /** Returns a whole call: its head, a new random seed, the locale defaults, and the arguments with their classes. */
     private byte[] encodeCall(byte[] head, ClassTable classes, CallEncoding arguments) {
         int length = arguments.end(NO_KNOWN_PARTS);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(head.length + length + 64);

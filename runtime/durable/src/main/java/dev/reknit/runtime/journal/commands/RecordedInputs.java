@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A new call reads the clock, and generates a secret on demand. {@link #renew} reuses the instance.
  *   <li>A replay is given the recorded values, and has a secret only if one was recorded.
- *   <li>{@link #again} repeats other inputs, and asks them for the secret and the region, so that the original records
- *       whatever a replica has used.
+ *   <li>{@link #again} repeats other inputs, and asks them for the secret and the locale defaults, so that the original
+ *       records whatever a replica has used.
  *   <li>{@link #next} derives the seed and the secret of a nested call from those of the enclosing one.
  * </ul>
  *
@@ -52,8 +52,8 @@ public final class RecordedInputs {
     private @Nullable LocaleDefaults localeDefaults;
 
     /**
-     * The original inputs that this instance repeats, which must record any reading of the region; null if this
-     * instance is not a repetition.
+     * The original inputs that this instance repeats, which must record any reading of the locale defaults; null if
+     * this instance is not a repetition.
      */
     private @Nullable RecordedInputs repeated;
 
@@ -129,7 +129,7 @@ public final class RecordedInputs {
 
     /** Returns a copy of these inputs that repeats the same values from the start, for another replica. */
     public RecordedInputs again() {
-        RecordedInputs same = new RecordedInputs(millis, nanos(), seed, /* secret= */ null, /* region= */ null);
+        RecordedInputs same = new RecordedInputs(millis, nanos(), seed, /* secret= */ null, /* localeDefaults= */ null);
         same.repeated = this;
         return same;
     }
@@ -137,7 +137,7 @@ public final class RecordedInputs {
     /** Returns the inputs of a nested call: the same time, and different random numbers for each such call. */
     public RecordedInputs next() {
         long index = seedCount;
-        RecordedInputs nested = new RecordedInputs(millis, nanos(), nextSeed(), /* secret= */ null, /* region= */ null);
+        RecordedInputs nested = new RecordedInputs(millis, nanos(), nextSeed(), /* secret= */ null, /* localeDefaults= */ null);
         nested.outer = this;
         nested.indexInOuter = index;
         return nested;
@@ -176,7 +176,7 @@ public final class RecordedInputs {
         return known;
     }
 
-    /** Returns the region if the call has read it; otherwise null. */
+    /** Returns the locale defaults if the call has read them; otherwise null. */
     public @Nullable LocaleDefaults localeDefaultsIfAsked() {
         return localeDefaults;
     }

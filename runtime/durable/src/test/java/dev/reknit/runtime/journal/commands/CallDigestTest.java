@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@link CallDigest} decides from three hashes whether a replayed call had the same effects as the original: the hashes of
- * the old values that it replaced, of its changes to collections, and of the values that it wrote. The last has the
+ * {@link CallDigest} decides from three hashes whether a replayed call had the same effects as the original: the hashes
+ * of the old values that it replaced, of its changes to collections, and of the values that it wrote. The last has the
  * number of writes in its lower 16 bits.
  */
 class CallDigestTest {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class ConcurrentUndo extends Undo {
     private static final ConcurrentUndo INSTANCE = new ConcurrentUndo();
 
-    /** For a value that was computed from the old one. A later value may include it, so a repeated call would count twice. */
+    /**
+     * For a value that was computed from the old one. A later value may include it, so a repeated call would count
+     * twice.
+     */
     private static final ConcurrentUndo COMPUTED = new ConcurrentUndo();
 
     private ConcurrentUndo() {}
@@ -96,7 +99,10 @@ final class ConcurrentUndo extends Undo {
         return INSTANCE;
     }
 
-    /** Merges a change that directly follows the older one. The removal of an old key keeps its own entry, with the key object. */
+    /**
+     * Merges a change that directly follows the older one. The removal of an old key keeps its own entry, with the key
+     * object.
+     */
     @Override
     protected boolean mergeInto(@Nullable Object[] references, int older, int newer) {
         // The references of an entry are: before, after, key, map, kind.

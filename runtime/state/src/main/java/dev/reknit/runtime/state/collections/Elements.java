@@ -64,7 +64,7 @@ final class Elements extends SpliceSource {
             UndoLog log = UndoLog.current();
             if (log != null) {
                 UndoLog.copyRead(collection, element, log); // Copies it for a rollback, if it is untracked.
-                ChangeTracker.reading(collection, element); // Notifies the keeper if no open call is on its durable object.
+                ChangeTracker.reading(collection, element); // Notifies the change tracker if no open call is on its durable object.
             } else {
                 ChangeTracker.handingOut(collection, element);
             }
@@ -81,9 +81,9 @@ final class Elements extends SpliceSource {
                 for (Object each : all) {
                     UndoLog.copyRead(collection, each, log);
                 }
-                ChangeTracker.reading(collection); // Notifies the keeper if no open call is on its durable object.
+                ChangeTracker.reading(collection); // Notifies the change tracker if no open call is on its durable object.
             } else {
-                ChangeTracker.met(collection); // Notifies the keeper that any untracked object in here may now be changed.
+                ChangeTracker.met(collection); // Notifies the change tracker that any untracked object in here may now be changed.
             }
         }
         return all;

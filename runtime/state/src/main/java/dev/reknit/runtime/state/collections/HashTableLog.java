@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>At each insertion, it computes the length that the JDK has chosen, which is saved with the entries.
  *   <li>Before a replayable call iterates, {@link #hasSteadyOrder} decides whether a replay will see the same order.
  *   <li>A rollback restores the entries, but may leave a longer table or a reordered bin. A replay skips the failed
- *       call, and would have neither. {@link ChangeTracker#reordered} therefore has the table saved before the next command.
+ *       call, and would have neither. {@link ChangeTracker#reordered} therefore has the table saved before the next
+ *       command.
  * </ol>
  */
 abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Object> extends MapLog<K, V> {
@@ -80,8 +81,8 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     /**
-     * Notifies the keeper of a write outside a scope, after an operation that may have added an entry. A resize moves
-     * all entries, and a concurrent checkpoint may miss any of them, so the whole table is reported then.
+     * Notifies the change tracker of a write outside a scope, after an operation that may have added an entry. A resize
+     * moves all entries, and a concurrent checkpoint may miss any of them, so the whole table is reported then.
      *
      * @param log null outside a scope
      */

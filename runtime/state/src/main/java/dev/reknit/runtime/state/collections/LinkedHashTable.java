@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * {@code linkIndex}, which is built on demand, and is then updated with each change. If an index cannot be found
  * cheaply, the recorder is invalidated, and the store compares all entries instead.
  *
- * <p>Each mutator logs first, then changes the table, and then calls {@code reportWrite}, which notifies the keeper if
- * no scope is open. If a key's hash code may change, the superclass saves the key or the whole collection,
+ * <p>Each mutator logs first, then changes the table, and then calls {@code reportWrite}, which notifies the change
+ * tracker if no scope is open. If a key's hash code may change, the superclass saves the key or the whole collection,
  * and this class logs no entry.
  */
 final class LinkedHashTable<K, V> extends OrderedContents<K> {

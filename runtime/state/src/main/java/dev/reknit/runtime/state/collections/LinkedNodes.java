@@ -102,7 +102,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         }
         node.item = item;
         reportLinkedSplice(node.previous == sentinel, node.next == sentinel, /* removed= */ 1, /* added= */ 1);
-        list.reportWrite(log); // Notifies the keeper if no scope is open.
+        list.reportWrite(log); // Notifies the change tracker if no scope is open.
     }
 
     /** Inserts elements before a node, and returns whether there were any. */

@@ -257,7 +257,7 @@ final class LoggedHeap<E> extends SpliceSource {
         }
     }
 
-    /** Notifies the keeper of a completed change outside a scope. */
+    /** Notifies the change tracker of a completed change outside a scope. */
     private void reportWrite() {
         if (collection.reknit$mark() < 0 && UndoLog.current() == null) { // A negative mark means watched.
             ChangeTracker.written(collection);

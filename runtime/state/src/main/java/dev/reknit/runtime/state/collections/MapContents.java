@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the kinds of keys and values in a tracked map or set, and copies them as needed before they are returned. It
- * also notifies the keeper of writes outside of scopes. A set counts as a map without values.
+ * also notifies the tracker of writes outside of scopes. A set counts as a map without values.
  *
  * <p><b>Hashes.</b> Changes can be undone one by one only while each key keeps the hash code that it was inserted with.
  * If the first key is <i>unstable</i>, so that its hash code may change, a {@link KeyedTable} logs the changes. If only
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Contents.</b> Once a key or value that cannot log its own changes has been inserted
  * ({@link CopyRules#isCopied}), each such object is copied for a rollback before it is returned, or reported to the
- * keeper if no scope is open. Until then, reading costs no more than in the JDK class.
+ * tracker if no scope is open. Until then, reading costs no more than in the JDK class.
  *
  * <p>Neither condition is ever reset. Any thread that may use the map may use this object.
  *
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * logged beforehand, which is not done here; one outside of scopes is passed to {@link #reportWrite} afterwards. A
  * {@code log} parameter is null outside of scopes.
  *
- * <p>The <i>keeper</i> tracks the changes of the durable object that contains the map. A <i>replayable</i> call is a
+ * <p>The tracker belongs to the durable object that contains the map. A <i>replayable</i> call is a
  * journaled call that recovery runs again; {@link UndoLog#replayableWrites} returns null outside such a call.
  */
 abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> extends WriteTurn {
@@ -103,14 +103,14 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     // ---- notifications outside scopes
 
-    /** Returns whether a change must be logged or reported: a scope is open, or a keeper watches the map. */
+    /** Returns whether a change must be logged or reported: a scope is open, or a change tracker watches the map. */
     final boolean mustLogOrReport(@Nullable UndoLog log) {
         return log != null || collection().reknit$mark() < 0;
     }
 
     /**
-     * Notifies the map's keeper that a key's mapping has changed outside a scope. Must be called after the change,
-     * since the notification may trigger a checkpoint.
+     * Notifies the map's change tracker that a key's mapping has changed outside a scope. Must be called after the
+     * change, since the notification may trigger a checkpoint.
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
         noteOutcome(key, log);
@@ -299,9 +299,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             UndoLog log = UndoLog.current();
             if (log != null) {
                 copyForRollback(object, log);
-                ChangeTracker.reading(collection(), object); // Notifies the keeper if no open call is on its durable object.
+                ChangeTracker.reading(collection(), object); // Notifies the change tracker if no open call is on its durable object.
             } else {
-                ChangeTracker.handingOut(collection(), object); // Notifies the keeper if the object is untracked.
+                ChangeTracker.handingOut(collection(), object); // Notifies the change tracker if the object is untracked.
             }
         }
         return object;
@@ -342,7 +342,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             if (log != null) {
                 trackKeysInScope(log);
             } else if (untrackedKeys) {
-                ChangeTracker.met(collection()); // Notifies the keeper that any untracked object in here may now be changed.
+                ChangeTracker.met(collection()); // Notifies the change tracker that any untracked object in here may now be changed.
             }
         }
     }
@@ -384,7 +384,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             }
         } else if (untrackedKeys) {
             copyEachForRollback(keys(), log);
-            ChangeTracker.reading(collection()); // Notifies the keeper if no open call is on its durable object.
+            ChangeTracker.reading(collection()); // Notifies the change tracker if no open call is on its durable object.
         }
     }
 
@@ -396,7 +396,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             }
         } else if (untrackedValues) {
             copyEachForRollback(values(), log);
-            ChangeTracker.reading(collection()); // Notifies the keeper if no open call is on its durable object.
+            ChangeTracker.reading(collection()); // Notifies the change tracker if no open call is on its durable object.
         }
     }
 

@@ -69,7 +69,10 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         }
     }
 
-    /** Copies a key's value if necessary, before a function receives it. That may change an unstable key, so such a key is saved now. */
+    /**
+     * Copies a key's value if necessary, before a function receives it. That may change an unstable key, so such a key
+     * is saved now.
+     */
     final void copyValueIfUntracked(@Nullable Object key, UndoLog log) {
         if (hasUnstableKeys()) {
             saveUnstable(key, log);

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Prepares a sorted or linked map or set for a rollback. It logs each key before a change. If the first key is
  * <i>unstable</i>, so that its hash code or order may change, a {@link KeyedTable} does that; if only a later key is,
  * the whole collection is copied. It also copies returned
- * keys and values that cannot log their own changes. Outside of scopes, it notifies the keeper instead. The collection
- * shares this object with its views, iterators and entries, which all call it before they change or return anything.
+ * keys and values that cannot log their own changes. Outside of scopes, it notifies the change tracker instead. The
+ * collection shares this object with its views, iterators and entries, which all call it before they change or return
+ * anything.
  *
  * <p>A change uses this object in the following order. The {@code log} that it passes is null outside of scopes.
  *
@@ -38,8 +39,8 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /**
      * Whether a key has been inserted that counts as unstable only in a call that recovery replays, where
-     * {@link UndoLog#replayableWrites} is not null. Such a key {@link #keepsItsPlace}, but earlier releases copied the whole
-     * collection for it, and a replay must produce the undo entries whose hash they stored.
+     * {@link UndoLog#replayableWrites} is not null. Such a key {@link #keepsItsPlace}, but earlier releases copied the
+     * whole collection for it, and a replay must produce the undo entries whose hash they stored.
      */
     private boolean unstableIfReplayable;
 
@@ -150,8 +151,8 @@ abstract class OrderedContents<K> extends SpliceSource {
     }
 
     /**
-     * Notifies the collection's keeper that a key's mapping has changed outside a scope. Must be called after the
-     * change, since the notification may trigger a checkpoint.
+     * Notifies the collection's change tracker that a key's mapping has changed outside a scope. Must be called after
+     * the change, since the notification may trigger a checkpoint.
      */
     final void reportWrite(@Nullable Object key, @Nullable UndoLog log) {
         noteOutcome(key, log);
@@ -260,7 +261,10 @@ abstract class OrderedContents<K> extends SpliceSource {
         }
     }
 
-    /** Returns true if the caller must log its change. Otherwise this method has copied the whole collection, unless that is new. */
+    /**
+     * Returns true if the caller must log its change. Otherwise this method has copied the whole collection, unless
+     * that is new.
+     */
     final boolean logsByKeyElseCopy(UndoLog log) {
         if (!NewObjects.logs(collection, log)) {
             return false;
@@ -295,7 +299,10 @@ abstract class OrderedContents<K> extends SpliceSource {
         return entry;
     }
 
-    /** Like {@link #trackReturned}, in bulk. Outside a scope, only a marked collection can have a keeper to notify. */
+    /**
+     * Like {@link #trackReturned}, in bulk. Outside a scope, only a marked collection can have a change tracker to
+     * notify.
+     */
     final void trackAllReturned(Iterable<?> objects) {
         if (tracksReturned && (UndoLog.current() != null || collection.reknit$mark() != 0)) {
             objects.forEach(this::copyOrReport);
@@ -311,9 +318,9 @@ abstract class OrderedContents<K> extends SpliceSource {
                 copy(log);
             }
             UndoLog.copyRead(collection, object, log); // Copies it for a rollback, if it is untracked.
-            ChangeTracker.reading(collection, object); // Notifies the keeper if no open call is on its durable object.
+            ChangeTracker.reading(collection, object); // Notifies the change tracker if no open call is on its durable object.
         } else {
-            ChangeTracker.handingOut(collection, object); // Notifies the keeper if the object is untracked.
+            ChangeTracker.handingOut(collection, object); // Notifies the change tracker if the object is untracked.
         }
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entry set of a {@link TrackedTreeMap} or of a submap. It wraps the JDK's set, iterators and entries, and logs
  * through the map's {@link OrderedContents}. That also copies returned objects that cannot log their own changes, and
- * reports writes outside of scopes to the keeper.
+ * reports writes outside of scopes to the change tracker.
  */
 final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements TrackedCollection {
     private final transient OrderedContents<K> contents;

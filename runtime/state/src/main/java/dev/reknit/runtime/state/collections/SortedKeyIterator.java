@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The JDK's iterator over keys in order, which logs a key before it removes it. Outside a scope, the removal is
- * reported to the keeper instead. A returned key that cannot log its own changes is copied for a rollback.
+ * reported to the change tracker instead. A returned key that cannot log its own changes is copied for a rollback.
  */
 final class SortedKeyIterator<E> implements Iterator<E> {
     private final OrderedContents<E> contents;

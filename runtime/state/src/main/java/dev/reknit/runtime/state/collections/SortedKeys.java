@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key set of a {@link TrackedTreeMap} or of a submap, or a subset of a {@link TrackedTreeSet}. It wraps the JDK's
  * view, and logs through the collection's {@link OrderedContents}. That also copies returned objects that cannot log
- * their own changes, and reports writes outside of scopes to the keeper.
+ * their own changes, and reports writes outside of scopes to the change tracker.
  */
 final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, TrackedCollection, Serializable {
     private static final long serialVersionUID = 1L;

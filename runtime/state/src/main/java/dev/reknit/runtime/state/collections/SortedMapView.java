@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A submap or descending view of a {@link TrackedTreeMap}. It wraps the JDK's view, and logs through the map's
  * {@link OrderedContents}. Inherited methods call the ones here. A key outside the view's range may be logged as absent
  * before the JDK rejects it, which is harmless. {@code OrderedContents} also copies returned objects that cannot log
- * their own changes, and reports writes outside of scopes to the keeper.
+ * their own changes, and reports writes outside of scopes to the change tracker.
  */
 final class SortedMapView<K, V> extends AbstractMap<K, V>
         implements NavigableMap<K, V>, TrackedCollection, Serializable {

@@ -298,7 +298,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         return log;
     }
 
-    /** Reports a completed change to the {@link SpliceRecorder}, and to the keeper if no scope is open. */
+    /** Reports a completed change to the {@link SpliceRecorder}, and to the change tracker if no scope is open. */
     private void reportWrite(@Nullable UndoLog log) {
         elements.reportChangeAtUnknownIndex();
         notifyKeeper(log);

@@ -448,7 +448,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         }
     }
 
-    /** Reports a completed change to the {@link SpliceRecorder}, and to the keeper if no scope is open. */
+    /** Reports a completed change to the {@link SpliceRecorder}, and to the change tracker if no scope is open. */
     void reportWrite(@Nullable UndoLog log) {
         elements.reportChangeAtUnknownIndex();
         notifyKeeper(log);

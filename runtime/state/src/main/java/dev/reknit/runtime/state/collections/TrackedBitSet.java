@@ -260,7 +260,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         return log;
     }
 
-    /** Reports a completed change to the {@link SpliceRecorder}, and to the keeper if no scope is open. */
+    /** Reports a completed change to the {@link SpliceRecorder}, and to the change tracker if no scope is open. */
     private void reportWrite(@Nullable UndoLog log) {
         splices.reportChangeAtUnknownIndex();
         notifyKeeper(log);

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * since; see {@link KeySetUndo}.
  *
  * <p>Outside of scopes, a mutator changes the map without logging, and {@code entries.reportWrite} then notifies the
- * keeper. The inherited helper {@code entries} also notes whether an inserted key or value is untracked, such as a
- * date, and then copies or reports it before it is returned.
+ * change tracker. The inherited helper {@code entries} also notes whether an inserted key or value is untracked, such
+ * as a date, and then copies or reports it before it is returned.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -387,7 +387,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
                 }
             }
         }
-        ChangeTracker.met(this); // Notifies the keeper that any untracked object in here may now be changed.
+        ChangeTracker.met(this); // Notifies the change tracker that any untracked object in here may now be changed.
     }
 
     @Override

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A rollback undoes only this thread's changes: an offered element is removed, unless another thread has polled it;
  * a polled element returns to the front; an element that was removed from the middle returns to the same index.
  *
- * <p>Within a scope, a mutator first logs an {@link QueueAppendUndo} or {@link QueueRemovalUndo} entry, which {@code nodes} marks as done
- * once the change has succeeded. Bulk removals then go element by element, so that each has its index. Outside of
- * scopes, nothing is logged, and the keeper is notified after the change.
+ * <p>Within a scope, a mutator first logs a {@link QueueAppendUndo} or {@link QueueRemovalUndo} entry, which
+ * {@code nodes} marks as done once the change has succeeded. Bulk removals then go element by element, so that each has
+ * its index. Outside of scopes, nothing is logged, and the change tracker is notified after the change.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -217,9 +217,9 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public @Nullable E poll() {
-        // The keeper of a durable object must be notified of the head while that is still in the queue; peek() does so.
-        // Other queues do not peek, since that copies the head: if another thread then polled it first, a rollback
-        // would undo that thread's changes to it.
+        // The change tracker of a durable object must be notified of the head while that is still in the queue; peek()
+        // does so. Other queues do not peek, since that copies the head: if another thread then polled it first, a
+        // rollback would undo that thread's changes to it.
         boolean mayBeInDurableObject = mark != 0;
         E trackedHead = mayBeInDurableObject ? peek() : null;
         E polled = removeHead();
@@ -305,7 +305,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         removeIf(element -> true);
     }
 
-    /** Notifies the keeper after a change outside a scope. */
+    /** Notifies the change tracker after a change outside a scope. */
     private void reportWrite() {
         if (mark < 0) { // A negative mark means watched.
             ChangeTracker.written(this);

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>It sets the entry's flag {@code done}, without which a rollback skips the entry.
  * </ol>
  *
- * <p>Outside of scopes, it notifies the keeper instead. A mutator that returns old elements, or passes them to a
- * function, first calls {@link #trackAllElements}, because it cannot know in advance which ones those are.
+ * <p>Outside of scopes, it notifies the change tracker instead. A mutator that returns old elements, or passes them to
+ * a function, first calls {@link #trackAllElements}, because it cannot know in advance which ones those are.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -288,7 +288,9 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
                 : Change.logged(owner(), new Splice(this, index, List.of(), Arrays.asList(added)), log);
     }
 
-    /** Marks the entry of an insertion as done. Outside a scope, where there is none, it notifies the keeper. */
+    /**
+     * Marks the entry of an insertion as done. Outside a scope, where there is none, it notifies the change tracker.
+     */
     private void complete(@Nullable Change change) {
         if (change != null) {
             change.done = true;
@@ -468,7 +470,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         change.done = true;
     }
 
-    /** Notifies the keeper after a change outside a scope. */
+    /** Notifies the change tracker after a change outside a scope. */
     void reportWrite() {
         if (mark < 0) { // A negative mark means watched.
             ChangeTracker.written(this);

@@ -36,7 +36,10 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         }
     }
 
-    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
+    /**
+     * Logs changes within a scope, reports others to the change tracker, and copies untracked objects that are
+     * returned.
+     */
     private transient Log entries = new Log();
 
     /** As {@link EnumMap#EnumMap(Class)}. */

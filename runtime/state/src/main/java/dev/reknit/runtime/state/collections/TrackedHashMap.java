@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *       Both also copy an untracked old value, so a mutator returns that value without {@code trackReturned}. A
  *       conditional mutator skips this step if the key's presence or absence rules out a change.
  *   <li>The superclass makes the change.
- *   <li>The {@code report} methods notify the keeper if no scope is open. A mutator that may add a key uses
+ *   <li>The {@code report} methods notify the change tracker if no scope is open. A mutator that may add a key uses
  *       {@code reportAdded}, which also follows the length of the hash table. A store needs that length to reproduce
  *       the iteration order.
  * </ol>
@@ -59,7 +59,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         }
     }
 
-    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
+    /**
+     * Logs changes within a scope, reports others to the change tracker, and copies untracked objects that are
+     * returned.
+     */
     private transient Log entries;
 
     /** As {@link HashMap#HashMap()}. */

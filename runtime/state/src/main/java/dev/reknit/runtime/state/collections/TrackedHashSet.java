@@ -33,7 +33,10 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         }
     }
 
-    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
+    /**
+     * Logs changes within a scope, reports others to the change tracker, and copies untracked objects that are
+     * returned.
+     */
     private transient Log entries;
 
     /** As {@link HashSet#HashSet()}. */

@@ -370,7 +370,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
         return to;
     }
 
-    /** Notifies the keeper of a change outside a scope. */
+    /** Notifies the change tracker of a change outside a scope. */
     void reportWrite(@Nullable UndoLog log) {
         if (log == null && mark < 0) { // A negative mark means watched.
             ChangeTracker.written(this);

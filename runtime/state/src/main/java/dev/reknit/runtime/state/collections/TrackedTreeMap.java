@@ -50,7 +50,10 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         }
     }
 
-    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
+    /**
+     * Logs changes within a scope, reports others to the change tracker, and copies untracked objects that are
+     * returned.
+     */
     final transient OrderedContents<K> contents = TreeMapUndo.contents(this);
 
     /** Creates an empty map in natural order. */

@@ -48,7 +48,10 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     private static final Undo ABSENT_FROM_VIEW = new Absent(); // The element may be out of range.
     private static final Undo CLEARED = new Cleared();
 
-    /** Logs changes within a scope, reports others to the keeper, and copies untracked objects that are returned. */
+    /**
+     * Logs changes within a scope, reports others to the change tracker, and copies untracked objects that are
+     * returned.
+     */
     final transient OrderedContents<E> contents = new OrderedContents<>(this) {
         @Override
         protected void save(E element, UndoLog log) {

@@ -6,7 +6,7 @@
  * and views. The order of a {@code LinkedHashMap}, {@code LinkedHashSet} or {@code PriorityQueue} cannot be restored
  * through its methods, so these subclasses have their own data structures.
  *
- * <p>The package {@link dev.reknit.runtime.state} defines the terms, such as scope, keeper and mark.
+ * <p>The package {@link dev.reknit.runtime.state} defines the terms, such as scope, change tracker and mark.
  */
 @NullMarked
 package dev.reknit.runtime.state.collections;

@@ -34,7 +34,10 @@ final class LargeCopies {
 
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
-    /** A collection or the root of a graph that was copied, with its path from the object at which the copy began. The object is null if that path begins at the receiver. */
+    /**
+     * A collection or the root of a graph that was copied, with its path from the object at which the copy began. The
+     * object is null if that path begins at the receiver.
+     */
     record Copy(@Nullable Object object, ObjectPath place, int elements) {}
 
     private LargeCopies() {}
@@ -47,7 +50,10 @@ final class LargeCopies {
         return object instanceof Collection<?> all ? all.size() : ((Map<?, ?>) object).size();
     }
 
-    /** Describes a whole copy by its root. If that is the receiver, the field that leads to the median object stands for it. */
+    /**
+     * Describes a whole copy by its root. If that is the receiver, the field that leads to the median object stands for
+     * it.
+     */
     static Copy of(List<SavedContents<?, ?>> saved, @Nullable Object receiver, int size) {
         SavedContents<?, ?> named = saved.get(0);
         if (named.object() == receiver) {

@@ -570,7 +570,9 @@ public final class CallUses {
         }
     }
 
-    /** Returns whether the shared window covers an object. It covers all walkable ones, since a method may link them. */
+    /**
+     * Returns whether the shared window covers an object. It covers all walkable ones, since a method may link them.
+     */
     private boolean joinsWalk(WatchedObject member) {
         boolean joins = member.isWalkable && !hasWalkEnded && aliases.isIncomplete() && member.work < PINNED;
         if (joins && walked < walkable.size()) {

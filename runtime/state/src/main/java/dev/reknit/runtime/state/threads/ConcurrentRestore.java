@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Gives a concurrent object its earlier contents, without erasing a write that another thread makes at that moment. Each
- * method takes the contents that the object is expected to have, and returns false if it had others.
+ * Gives a concurrent object its earlier contents, without erasing a write that another thread makes at that moment.
+ * Each method takes the contents that the object is expected to have, and returns false if it had others.
  */
 final class ConcurrentRestore {
     private ConcurrentRestore() {}

@@ -134,7 +134,9 @@ final class CopySeparation {
         return writtenUnseen.contains(object);
     }
 
-    /** The members of a group may depend on each other, so opaque code's changes are undone in all of them or in none. */
+    /**
+     * The members of a group may depend on each other, so opaque code's changes are undone in all of them or in none.
+     */
     private void decideOnGroup(
             WatchedObject root, List<WatchedObject> group, long since, List<RestoreFailure> failures) {
 

@@ -13,9 +13,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value that the change of each undo log entry has left under its key or index. A rollback keeps another value that it
- * finds there, provided that a second thread has written the collection. This covers the writers
- * that no {@link WriteHistory} records: plain methods, and calls without a common lock.
+ * The value that the change of each undo log entry has left under its key or index. A rollback keeps another value that
+ * it finds there, provided that a second thread has written the collection. This covers the writers that no
+ * {@link WriteHistory} records: plain methods, and calls without a common lock.
  *
  * <p>A collection shows a second writer by its <i>turn</i>, which begins with a logged write, and ends with the next
  * write of another thread. A turn has a counter in its upper half, and the thread's id in the lower; 0 between turns.
@@ -114,7 +114,9 @@ public final class LastWrites {
         return current != values[slot];
     }
 
-    /** Nothing of the call stays if it has changed nothing, or if the other thread has removed or reinstated the key. */
+    /**
+     * Nothing of the call stays if it has changed nothing, or if the other thread has removed or reinstated the key.
+     */
     private static boolean isConflict(@Nullable Object written, @Nullable Object current) {
         boolean hasChanged = written != Placeholder.UNCHANGED && written != Placeholder.STILL_ABSENT;
         boolean isAbsent = current == Placeholder.REMOVED || current == Placeholder.STILL_ABSENT;

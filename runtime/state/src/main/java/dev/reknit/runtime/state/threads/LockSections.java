@@ -207,7 +207,10 @@ public final class LockSections {
         }
     }
 
-    /** Returns whether earlier empty sections on the same lock have all changed copies of the last one. If not, it stays. */
+    /**
+     * Returns whether earlier empty sections on the same lock have all changed copies of the last one. If not, it
+     * stays.
+     */
     private boolean isCovered(Section last) {
         if (last.changedCopies.isEmpty() || last.covers) {
             return !last.covers;

@@ -92,7 +92,9 @@ public interface ThreadWrites {
 
     /** Separates the writes to one array, which each method receives. */
     interface OfArray {
-        /** Called after a woven object has written an element. Returns the new value of its field {@code reknit$turn}. */
+        /**
+         * Called after a woven object has written an element. Returns the new value of its field {@code reknit$turn}.
+         */
         static long stored(Object writer, long turn, @Nullable UndoLog log) {
             return log == null
                     ? LastWrites.turnAfterUnloggedWrite(turn)

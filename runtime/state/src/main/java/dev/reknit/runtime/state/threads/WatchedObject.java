@@ -134,7 +134,9 @@ final class WatchedObject {
         });
     }
 
-    /** Drops the slots of inserted keys that are absent again, so that a loop over a bounded map needs bounded memory. */
+    /**
+     * Drops the slots of inserted keys that are absent again, so that a loop over a bounded map needs bounded memory.
+     */
     private void noteInsertion(Object key, Map<Object, Object> entries) {
         inserted = inserted == null ? new ArrayList<>() : inserted;
         if (inserted.size() > 2 * insertedAfterPruning) {

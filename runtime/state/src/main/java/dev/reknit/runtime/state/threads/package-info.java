@@ -11,8 +11,8 @@
  * objects. {@code Separation} decides before anything is undone. {@code OwnedState} exempts the copies of classes
  * that declare {@code @OwnsState}.
  *
- * <p>This package reads the undo log, and adds no entry to it. It may use {@code keys}, {@code locks}, {@code touches},
- * and the packages below those.
+ * <p>This package reads the undo log, and adds no entry to it. It also uses {@code codecs}, {@code copy} and
+ * {@code wrappers}.
  */
 @NullMarked
 package dev.reknit.runtime.state.threads;

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Outside of scopes, a collection notifies its keeper when it returns an element that cannot report its own changes,
- * such as an array. The keeper is the listener for changes of the collection; a null element stands for any element.
+ * Outside of scopes, a collection notifies its change tracker when it returns an element that cannot report its own
+ * changes, such as an array. A null element stands for any element.
  */
 class HandedOutsideTest {
     private static final class Listening extends ChangeTracker {
