@@ -31,7 +31,7 @@ final class ChaosPolicy implements Policy {
 
     @Override
     public Admission admission() {
-        return Admission.DETOUR;
+        return Admission.SLOW_PATH;
     }
 
     @Override

@@ -31,7 +31,7 @@ public final class SlowPathSignal extends RuntimeException {
     final int timedFor;
 
     private SlowPathSignal(int timedFor) {
-        super("a detour within Reknit", null, false, false);
+        super("the call takes the slow path", null, false, false);
         this.timedFor = timedFor;
     }
 

@@ -84,7 +84,7 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
 
         @Override
         public Admission admission() {
-            return Admission.DETOUR;
+            return Admission.SLOW_PATH;
         }
 
         @Override

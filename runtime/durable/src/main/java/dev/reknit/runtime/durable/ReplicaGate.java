@@ -104,16 +104,16 @@ public final class ReplicaGate {
      *     one
      * @throws Throwable the exception of a constructor, or of {@link DurableGate#constructed}
      */
-    public @Nullable Object construct(Object front, String descriptor, @Nullable Object[] arguments) throws Throwable {
+    public @Nullable Object construct(Object proxy, String descriptor, @Nullable Object[] arguments) throws Throwable {
         Class<?> type = lookup.lookupClass();
-        SubclassKind kind = front.getClass() == type ? SubclassKind.MADE : SubclassKind.of(front.getClass(), type);
+        SubclassKind kind = proxy.getClass() == type ? SubclassKind.MADE : SubclassKind.of(proxy.getClass(), type);
         boolean onlyDelegates = kind == SubclassKind.PASSES_ON; // A container's proxy for another object.
         if (onlyDelegates) {
             return null;
         }
         boolean isOwnOrGeneratedClass = kind == SubclassKind.MADE;
         if (!isOwnOrGeneratedClass) {
-            throw new IllegalStateException(front.getClass().getName() + " extends " + name
+            throw new IllegalStateException(proxy.getClass().getName() + " extends " + name
                     + ", whose replicas would lack the members of the subclass; keep an object of that class in a"
                     + " field instead");
         }
@@ -122,7 +122,7 @@ public final class ReplicaGate {
                         type, MethodType.fromMethodDescriptorString(descriptor, type.getClassLoader()))
                 .asFixedArity();
         ReplicaSet replicas = new ReplicaSet(
-                front, constructReplicas(constructor, arguments, annotation.replicas()), annotation, pool(annotation));
+                proxy, constructReplicas(constructor, arguments, annotation.replicas()), annotation, pool(annotation));
         Durables.of(Environment.current()).constructed(replicas, DurableGate.type(type));
         return replicas;
     }

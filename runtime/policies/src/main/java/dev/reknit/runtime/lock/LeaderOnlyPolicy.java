@@ -52,7 +52,7 @@ final class LeaderOnlyPolicy implements Policy {
 
     @Override
     public Admission admission() {
-        return Admission.DETOUR;
+        return Admission.SLOW_PATH;
     }
 
     /**

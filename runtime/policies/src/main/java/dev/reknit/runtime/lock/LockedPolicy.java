@@ -71,7 +71,7 @@ final class LockedPolicy implements Policy {
 
     @Override
     public Admission admission() {
-        return Admission.DETOUR;
+        return Admission.SLOW_PATH;
     }
 
     @Override

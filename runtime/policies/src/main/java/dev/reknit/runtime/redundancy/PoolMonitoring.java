@@ -40,7 +40,7 @@ final class PoolMonitoring implements Managed, PoolMXBean, ViewContributor, Life
     /** A strong reference to the meters, since the registry keeps none. */
     private final MeterSet meters;
 
-    private final PoolAvailability lifelines;
+    private final PoolAvailability histories;
     private final boolean votes;
     private final boolean ofReplicas;
 
@@ -56,7 +56,7 @@ final class PoolMonitoring implements Managed, PoolMXBean, ViewContributor, Life
 
     private PoolMonitoring(Environment environment, FieldPlan plan) {
         Site field = plan.site();
-        lifelines = new PoolAvailability(environment);
+        histories = new PoolAvailability(environment);
         votes = plan.strategy() == Strategy.VOTE;
         ofReplicas = plan.isOfReplicas();
         this.environment = environment;
@@ -122,11 +122,11 @@ final class PoolMonitoring implements Managed, PoolMXBean, ViewContributor, Life
         List<Lifetimes> found = new ArrayList<>();
         found.add(Lifetimes.of(
                 meters.subject(),
-                lifelines.seen(meters.subject(), now, windowNanos),
+                histories.seen(meters.subject(), now, windowNanos),
                 size,
                 /* needed= */ votes ? size / 2 + 1 : 1));
         memberSubjects.forEach(each -> found.add(
-                Lifetimes.of(each, lifelines.seen(each, now, windowNanos), /* members= */ 0, /* needed= */ 0)));
+                Lifetimes.of(each, histories.seen(each, now, windowNanos), /* members= */ 0, /* needed= */ 0)));
         return found;
     }
 
@@ -137,7 +137,7 @@ final class PoolMonitoring implements Managed, PoolMXBean, ViewContributor, Life
 
     /** Adds the availability history of a group as a whole to the totals, and returns its registration. */
     PoolAvailability.Line addPoolAvailability(Group group, AvailabilityHistory whole) {
-        return lifelines.add(meters.subject(), group, whole);
+        return histories.add(meters.subject(), group, whole);
     }
 
     /**
@@ -149,7 +149,7 @@ final class PoolMonitoring implements Managed, PoolMXBean, ViewContributor, Life
         for (MemberRecord each : after.records()) {
             boolean wasMember = left.remove(each);
             if (!wasMember) {
-                each.line = lifelines.add(subject(each), group, each.availability);
+                each.line = histories.add(subject(each), group, each.availability);
             }
         }
         left.forEach(group.routing()::left);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the class file as chapter 4 of the JVM specification does.
  */
 final class ProxyWriter {
-    private static final String FRONT = PoolProxy.class.getName().replace('.', '/');
+    private static final String SUPERCLASS = PoolProxy.class.getName().replace('.', '/');
     private static final String OBJECT = "java/lang/Object";
     private static final int JAVA_11 = 55;
     /** The limit on the parameter slots of a method, which keeps the index of each local variable within a byte. */
@@ -141,7 +141,7 @@ final class ProxyWriter {
         DataOutputStream out = new DataOutputStream(body);
         out.writeShort(Modifier.FINAL | ACC_SUPER | ACC_SYNTHETIC);
         out.writeShort(pool.type(name)); // this_class
-        out.writeShort(pool.type(FRONT)); // super_class
+        out.writeShort(pool.type(SUPERCLASS)); // super_class
         out.writeShort(1); // interfaces_count
         out.writeShort(pool.type(internal(type)));
         out.writeShort(0); // fields_count
@@ -190,7 +190,7 @@ final class ProxyWriter {
             out.writeByte(local);
         }
         out.writeByte(INVOKESPECIAL);
-        out.writeShort(pool.method(FRONT, "<init>", CONSTRUCTOR.toMethodDescriptorString()));
+        out.writeShort(pool.method(SUPERCLASS, "<init>", CONSTRUCTOR.toMethodDescriptorString()));
         out.writeByte(RETURN);
         out.writeShort(0); // exception_table_length
         out.writeShort(0); // attributes_count
@@ -270,7 +270,7 @@ final class ProxyWriter {
             tryEnd = bytes.size();
             local(ALOAD, 0);
             local(ALOAD, instance);
-            op(INVOKEVIRTUAL, pool.method(FRONT, "succeeded", "(Ljava/lang/Object;)V"));
+            op(INVOKEVIRTUAL, pool.method(SUPERCLASS, "succeeded", "(Ljava/lang/Object;)V"));
             emitReturn();
         }
 
@@ -279,7 +279,7 @@ final class ProxyWriter {
             local(ALOAD, 0);
             op(SIPUSH, number);
             emitArgumentArray();
-            op(INVOKEVIRTUAL, pool.method(FRONT, "call", "(I[Ljava/lang/Object;)Ljava/lang/Object;"));
+            op(INVOKEVIRTUAL, pool.method(SUPERCLASS, "call", "(I[Ljava/lang/Object;)Ljava/lang/Object;"));
             emitConvertAndReturn();
         }
 
@@ -292,14 +292,14 @@ final class ProxyWriter {
             op(SIPUSH, number);
             emitArgumentArray();
             String shape = "(Ljava/lang/Object;Ljava/lang/Throwable;I[Ljava/lang/Object;)Ljava/lang/Object;";
-            op(INVOKEVIRTUAL, pool.method(FRONT, "failed", shape));
+            op(INVOKEVIRTUAL, pool.method(SUPERCLASS, "failed", shape));
             emitConvertAndReturn();
         }
 
         private void emitInstanceCall() {
             local(ALOAD, 0);
             local(ALOAD, instance);
-            op(INVOKEVIRTUAL, pool.method(FRONT, "reknit$instance", "(Ljava/lang/Object;)Ljava/lang/Object;"));
+            op(INVOKEVIRTUAL, pool.method(SUPERCLASS, "reknit$instance", "(Ljava/lang/Object;)Ljava/lang/Object;"));
             op(CHECKCAST, pool.type(internal(type)));
             int slot = 1;
             for (Class<?> each : parameters) {
@@ -318,12 +318,12 @@ final class ProxyWriter {
             bytes.write(SWAP);
             local(ALOAD, instance);
             op(SIPUSH, number);
-            op(INVOKEVIRTUAL, pool.method(FRONT, "reknit$check", "(Ljava/lang/Object;Ljava/lang/Object;I)V"));
+            op(INVOKEVIRTUAL, pool.method(SUPERCLASS, "reknit$check", "(Ljava/lang/Object;Ljava/lang/Object;I)V"));
         }
 
         private void emitCallOnThis(String called, String shape) {
             local(ALOAD, 0);
-            op(INVOKEVIRTUAL, pool.method(FRONT, called, shape));
+            op(INVOKEVIRTUAL, pool.method(SUPERCLASS, called, shape));
         }
 
         /** Leaves an array with all arguments on the stack. */

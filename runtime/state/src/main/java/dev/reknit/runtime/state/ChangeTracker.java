@@ -87,15 +87,15 @@ public abstract class ChangeTracker {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     /** The highest tracker id, and the mask that makes an id from the counter {@code LAST}. */
-    static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
+    static final long TRACKERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
 
     /** The mark of a collection that a woven library has created. No tracker gets the highest id. */
-    static final long OF_LIBRARY = KEEPERS << NUMBER_BITS;
+    static final long OF_LIBRARY = TRACKERS << NUMBER_BITS;
 
     /** The mark of a collection that was created for a transient field. No tracker gets this id either. */
-    static final long OF_TRANSIENT = (KEEPERS - 1) << NUMBER_BITS;
+    static final long OF_TRANSIENT = (TRACKERS - 1) << NUMBER_BITS;
 
-    /** Counts the trackers that were ever created. Beyond {@link #KEEPERS}, ids are reused. */
+    /** Counts the trackers that were ever created. Beyond {@link #TRACKERS}, ids are reused. */
     static final AtomicLong LAST = new AtomicLong();
 
     /** The highest number that any tracker has assigned. */
@@ -140,7 +140,7 @@ public abstract class ChangeTracker {
      * Caches the id of one tracker that no longer exists, so that its objects can be claimed without a lookup; 0 if no
      * id is cached.
      */
-    private long goneKeeperId;
+    private long goneTrackerId;
 
     /** Whether this tracker has become a sharer of an object that has no mark, such as an array. */
     private volatile boolean sharesUnmarked;
@@ -151,11 +151,11 @@ public abstract class ChangeTracker {
             BY_ID.remove(((Reference) each).id, each);
         }
         long count = register();
-        id = count & KEEPERS;
-        if (count > KEEPERS) { // The id is reused, so forget what is known about its earlier tracker.
+        id = count & TRACKERS;
+        if (count > TRACKERS) { // The id is reused, so forget what is known about its earlier tracker.
             Orphans.setSearched(id, false);
         }
-        long wraparounds = count / (KEEPERS + 1);
+        long wraparounds = count / (TRACKERS + 1);
         salt = Long.reverse(wraparounds) >>> (Long.SIZE - NUMBER_BITS); // Fills the highest bits of a number first.
     }
 
@@ -163,9 +163,9 @@ public abstract class ChangeTracker {
     private long register() {
         while (true) {
             long count = LAST.incrementAndGet();
-            long candidate = count & KEEPERS;
+            long candidate = count & TRACKERS;
             if (candidate != 0
-                    && candidate < KEEPERS - 1
+                    && candidate < TRACKERS - 1
                     && BY_ID.putIfAbsent(candidate, new Reference(this, candidate)) == null) {
                 return count;
             }
@@ -286,12 +286,12 @@ public abstract class ChangeTracker {
         if (other == id || (claim & NUMBER_MASK) == 0) {
             return null;
         }
-        if (other == goneKeeperId && LAST.get() <= KEEPERS) { // The cache is reliable only until the ids wrap around.
+        if (other == goneTrackerId && LAST.get() <= TRACKERS) { // The cache is reliable only until the ids wrap around.
             return null;
         }
         ChangeTracker owner = find(other);
         if (owner == null && other <= LAST.get()) {
-            goneKeeperId = other;
+            goneTrackerId = other;
         }
         return owner == null || owner.numberIn(claim) == 0 ? null : owner;
     }
@@ -349,7 +349,7 @@ public abstract class ChangeTracker {
      */
     private static boolean wasIssued(long claim) {
         long last = LAST.get();
-        return last > KEEPERS || (trackerId(claim) <= last && (claim & NUMBER_MASK) <= HIGHEST_NUMBER.get());
+        return last > TRACKERS || (trackerId(claim) <= last && (claim & NUMBER_MASK) <= HIGHEST_NUMBER.get());
     }
 
     /**
@@ -787,7 +787,7 @@ public abstract class ChangeTracker {
     }
 
     static @Nullable ChangeTracker find(long id) {
-        Reference reference = id == KEEPERS ? null : BY_ID.get(id);
+        Reference reference = id == TRACKERS ? null : BY_ID.get(id);
         return reference == null ? null : reference.get();
     }
 }

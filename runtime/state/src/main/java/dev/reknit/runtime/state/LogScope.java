@@ -480,12 +480,12 @@ public final class LogScope extends CopyingScope {
         copied = null;
         List<GraphSnapshot> snapshots = new ArrayList<>(0);
         List<Runnable> compensating = compensations.prepare(log, startPosition, touched);
-        List<Runnable> keeperNotifications = ChangeTracker.rollingBack(log, startPosition);
+        List<Runnable> trackerNotifications = ChangeTracker.rollingBack(log, startPosition);
         int restored;
         try {
             restored = log.undoTo(startPosition, failures, snapshots, touched);
         } finally {
-            keeperNotifications.forEach(Runnable::run);
+            trackerNotifications.forEach(Runnable::run);
         }
         undone = true;
 

@@ -63,13 +63,13 @@ final class MarkRepair {
      * overwritten.
      */
     private static void restoreClaim(Marked object, long claim) {
-        long keeperId = ChangeTracker.trackerId(claim);
+        long trackerId = ChangeTracker.trackerId(claim);
         synchronized (ChangeTracker.markLock(object)) {
             if (!isNumbered(object, object.reknit$mark())) {
-                boolean isShared = Sharers.remove(object, keeperId);
+                boolean isShared = Sharers.remove(object, trackerId);
                 object.reknit$mark(ChangeTracker.watchedMark(object, claim, isShared));
-            } else if (ChangeTracker.ownerId(object) != keeperId) {
-                Sharers.add(object, keeperId, claim);
+            } else if (ChangeTracker.ownerId(object) != trackerId) {
+                Sharers.add(object, trackerId, claim);
                 object.reknit$mark(object.reknit$mark() | ChangeTracker.SHARED);
             }
         }

@@ -28,12 +28,12 @@ final class Orphans {
 
     private Orphans() {}
 
-    static synchronized void setSearched(long keeperId, boolean searched) {
-        SEARCHED.set(Math.toIntExact(keeperId), searched);
+    static synchronized void setSearched(long trackerId, boolean searched) {
+        SEARCHED.set(Math.toIntExact(trackerId), searched);
     }
 
-    static synchronized boolean wasSearched(long keeperId) {
-        return SEARCHED.get(Math.toIntExact(keeperId));
+    static synchronized boolean wasSearched(long trackerId) {
+        return SEARCHED.get(Math.toIntExact(trackerId));
     }
 
     static void report(Marked part) {

@@ -27,9 +27,9 @@ final class Sharers {
 
     private Sharers() {}
 
-    static void add(Object object, long keeperId, long claim) {
+    static void add(Object object, long trackerId, long claim) {
         Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, any -> new HashMap<>(2)));
-        if (claims.put(keeperId, claim) == null && Integer.bitCount(claims.size()) == 1) {
+        if (claims.put(trackerId, claim) == null && Integer.bitCount(claims.size()) == 1) {
             // Drop the claims of change trackers that are no longer open, since an object may outlive many trackers.
             // Doing so only when the size is a power of two spreads the cost.
             claims.keySet().removeIf(each -> ChangeTracker.open(each) == null);
@@ -37,18 +37,18 @@ final class Sharers {
     }
 
     /** Returns a change tracker's claim on an object, or 0 if it has none. */
-    static long claim(Object object, long keeperId) {
+    static long claim(Object object, long trackerId) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
-        return claims == null ? 0 : claims.getOrDefault(keeperId, 0L);
+        return claims == null ? 0 : claims.getOrDefault(trackerId, 0L);
     }
 
     /** Removes a claim, and returns whether others remain. */
-    static boolean remove(Object object, long keeperId) {
+    static boolean remove(Object object, long trackerId) {
         Map<Long, Long> claims = CLAIMS.getIfPresent(object);
         if (claims == null) {
             return false;
         }
-        claims.remove(keeperId);
+        claims.remove(trackerId);
         if (claims.isEmpty()) {
             CLAIMS.invalidate(object);
         }

@@ -84,7 +84,7 @@ class ChangeTrackerTest {
         Listening retired = new Listening();
         retired.keep(thing, 7);
         retired.retire();
-        ChangeTracker.LAST.addAndGet(ChangeTracker.KEEPERS - 1);
+        ChangeTracker.LAST.addAndGet(ChangeTracker.TRACKERS - 1);
 
         Listening successor = new Listening();
         Thing own = new Thing();

@@ -38,7 +38,7 @@ class FallbackInterruptTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR", "LAMBDA"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH", "LAMBDA"})
     void fallbackReplacesAnInterrupt_flagIsSetAgain(Mode mode) {
         for (Throwable each :
                 List.of(new InterruptedException(), new IllegalStateException(new InterruptedException()))) {

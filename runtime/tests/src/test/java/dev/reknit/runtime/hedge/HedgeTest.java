@@ -86,7 +86,7 @@ class HedgeTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH"})
     void attemptIsSlow_secondWinsAndTheFirstIsInterrupted(Mode mode) {
         AtomicInteger interrupted = new AtomicInteger();
         Script script = Script.of(hanging(interrupted), () -> "second");
@@ -98,7 +98,7 @@ class HedgeTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR", "COMPLETE", "LATER", "FUTURE", "THROWING"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH", "COMPLETE", "LATER", "FUTURE", "THROWING"})
     void attemptIsFast_startsNoHedge(Mode mode) {
         Script script = Script.of(() -> "first");
         assertThat(call(mode, Hedged.class, script)).isEqualTo("first");
@@ -107,7 +107,7 @@ class HedgeTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR", "COMPLETE", "LATER", "FUTURE", "THROWING"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH", "COMPLETE", "LATER", "FUTURE", "THROWING"})
     void attemptFailsImmediately_startsNoHedge(Mode mode) {
         IOException failure = new IOException("down");
         Script script = Script.throwing(failure);
@@ -116,7 +116,7 @@ class HedgeTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH"})
     void firstFailsWhileTheSecondRuns_secondDecides(Mode mode) {
         CountDownLatch failed = new CountDownLatch(1);
         Script script = Script.of(
@@ -133,7 +133,7 @@ class HedgeTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH"})
     void bothFail_firstFailureIsThrownWithTheOtherAttached(Mode mode) {
         IOException first = new IOException("first");
         IOException second = new IOException("second");
@@ -153,7 +153,7 @@ class HedgeTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH"})
     void budgetIsExhausted_startsNoHedge(Mode mode) {
         Script script = Script.of(() -> {
             Environment.current().clock().sleep(2 * DELAY_NANOS);

@@ -51,7 +51,7 @@ class RateLimitTest {
     @ParameterizedTest
     @CsvSource({
         "BLOCKING,Fixed,1000", "BLOCKING,Rolling,1000", "BLOCKING,Smooth,500",
-        "DETOUR,Fixed,1000", "DETOUR,Rolling,1000", "DETOUR,Smooth,500",
+        "SLOW_PATH,Fixed,1000", "SLOW_PATH,Rolling,1000", "SLOW_PATH,Smooth,500",
         "LATER,Fixed,1000", "LATER,Rolling,1000", "LATER,Smooth,500",
         "COMPLETE,Fixed,1000", "COMPLETE,Rolling,1000", "COMPLETE,Smooth,500"
     })

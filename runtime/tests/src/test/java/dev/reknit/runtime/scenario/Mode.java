@@ -24,7 +24,7 @@ public enum Mode {
         }
     },
     /** The method returns or throws, and was woven when no policy acted on the success path. */
-    DETOUR {
+    SLOW_PATH {
         @Override
         Object end(Script.Attempt attempt) throws Throwable {
             return attempt.make();
@@ -147,7 +147,7 @@ public enum Mode {
     public String method() {
         return switch (this) {
             case BLOCKING -> "call";
-            case DETOUR -> "begun";
+            case SLOW_PATH -> "begun";
             case FUTURE -> "future";
             case LAMBDA, LAMBDA_STAGE -> "lambda";
             default -> "stage";
@@ -161,7 +161,7 @@ public enum Mode {
 
     /** Whether the caller waits. */
     public boolean blocks() {
-        return this == BLOCKING || this == DETOUR || this == LAMBDA;
+        return this == BLOCKING || this == SLOW_PATH || this == LAMBDA;
     }
 
     private static CompletableFuture<@Nullable Object> stage(Script.Attempt attempt) {

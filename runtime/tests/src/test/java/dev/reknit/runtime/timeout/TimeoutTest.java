@@ -82,7 +82,7 @@ class TimeoutTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR", "LATER"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH", "LATER"})
     void firstAttemptTimesOut_retryGetsTheFullTimeout(Mode mode) {
         Outcome outcome =
                 Play.play(mode, Retried.class, Script.of(Slow.returning(200, "late"), Slow.returning(99, "second")));
@@ -93,7 +93,7 @@ class TimeoutTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR", "LATER"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH", "LATER"})
     void everyAttemptTimesOut_lastExceptionCarriesTheOthers(Mode mode) {
         Outcome outcome = Play.play(mode, Retried.class, Script.of(Slow.returning(200, "late")));
         assertThat(outcome.attempts()).isEqualTo(3);
@@ -104,7 +104,7 @@ class TimeoutTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR", "LATER"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH", "LATER"})
     void timeoutIsNamedByAbortOn_isNotRetried(Mode mode) {
         Outcome outcome = Play.play(mode, NotRetried.class, Script.of(Slow.returning(200, "late")));
         assertThat(outcome.attempts()).isEqualTo(1);
@@ -112,7 +112,7 @@ class TimeoutTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BLOCKING", "DETOUR", "LATER"})
+    @EnumSource(names = {"BLOCKING", "SLOW_PATH", "LATER"})
     void fallback_receivesTheTimeoutException(Mode mode) {
         Script script = Script.of(Slow.returning(200, "late"));
         assertThat(Play.play(mode, Answered.class, script).value()).isEqualTo("runtime");

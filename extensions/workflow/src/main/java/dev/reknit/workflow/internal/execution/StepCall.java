@@ -19,7 +19,7 @@ import dev.reknit.workflow.internal.store.CommitFailures;
 import dev.reknit.workflow.internal.store.Hooks;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.store.RunStore;
-import dev.reknit.workflow.internal.store.RunStore.AtomicStep;
+import dev.reknit.workflow.internal.store.StepUnit;
 import dev.reknit.workflow.internal.values.ArgumentChanges;
 import dev.reknit.workflow.internal.values.FailureReport;
 import dev.reknit.workflow.internal.values.Failures;
@@ -395,7 +395,7 @@ public final class StepCall implements DurableAttempts {
 
     /** Runs an attempt and writes its result in one transaction. Sets {@link #outcome} only if that commits. */
     private @Nullable Object atomically(Callable<@Nullable Object> body) throws Exception {
-        AtomicStep step = new AtomicStep(); // Begins the transaction, and knows whether it has committed.
+        StepUnit step = new StepUnit(); // Begins the transaction, and knows whether it has committed.
         lock.lock();
         try {
             if (isOver()) {

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.WeakHashMap;
-import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -420,19 +419,6 @@ public interface RunStore extends AutoCloseable {
 
     /** A step that has been executing for a second or more, in an epoch of its run. */
     record SlowStep(UUID run, long epoch, String name, long since) {}
-
-    /** Gives the other layers access to a {@link StepUnit}, whose simple name journals contain. */
-    final class AtomicStep {
-        private final StepUnit unit = new StepUnit();
-
-        public @Nullable Object run(Callable<@Nullable Object> work) throws Exception {
-            return unit.run(work);
-        }
-
-        public boolean isCommitted() {
-            return unit.isCommitted();
-        }
-    }
 
     /**
      * Remembers the exceptions with which one store has reported an outage. They are known by identity, because a step

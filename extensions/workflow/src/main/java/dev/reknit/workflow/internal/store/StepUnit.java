@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The atomic call in which a step commits together with its record.
+ * The atomic call in which a step commits together with its record. Journals contain the simple name of this class.
  *
  * @hidden Internal; not part of the API.
  */
@@ -14,14 +14,13 @@ public final class StepUnit {
     private boolean committed;
 
     @Atomic
-    public @Nullable
-    Object run(Callable<@Nullable Object> work) throws Exception {
+    public @Nullable Object run(Callable<@Nullable Object> work) throws Exception {
         Object result = work.call();
         committed = true;
         return result;
     }
 
-    boolean isCommitted() {
+    public boolean isCommitted() {
         return committed;
     }
 }

@@ -93,8 +93,8 @@ public final class ReplicaSet implements ObjectExtension {
      */
     private long unamortizedBytes;
 
-    public ReplicaSet(Object front, List<Replica> all, Redundant annotation, ReplicaPool pool) {
-        this.proxy = front;
+    public ReplicaSet(Object proxy, List<Replica> all, Redundant annotation, ReplicaPool pool) {
+        this.proxy = proxy;
         this.all = all;
         this.standbyKind = annotation.standby();
         this.votes = annotation.strategy() == Strategy.VOTE;

@@ -59,10 +59,10 @@ public final class LiveRestore {
     private final Map<Identity, Alive> known = new LinkedHashMap<>();
 
     /**
-     * Holds an object strongly, so that it is not garbage collected during the restore. {@code front} is the instance
+     * Holds an object strongly, so that it is not garbage collected during the restore. {@code exposed} is the instance
      * that the application uses: the object itself, or the proxy of its replicas.
      */
-    private record Alive(DurableObject durable, Object front) {}
+    private record Alive(DurableObject durable, Object exposed) {}
 
     public LiveRestore(DurableObject target, Moment moment) {
         this.target = target;

@@ -301,16 +301,16 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     /** Reports a completed change to the {@link SpliceRecorder}, and to the change tracker if no scope is open. */
     private void reportWrite(@Nullable UndoLog log) {
         elements.reportChangeAtUnknownIndex();
-        notifyKeeper(log);
+        notifyTracker(log);
     }
 
     /** Reports a completed change at a known index. */
     private void reportWrite(@Nullable UndoLog log, int index, int removed, int added) {
         elements.reportSplice(index, removed, added);
-        notifyKeeper(log);
+        notifyTracker(log);
     }
 
-    private void notifyKeeper(@Nullable UndoLog log) {
+    private void notifyTracker(@Nullable UndoLog log) {
         if (log == null && mark < 0) { // A negative mark means watched.
             ChangeTracker.written(this);
         }

@@ -451,16 +451,16 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     /** Reports a completed change to the {@link SpliceRecorder}, and to the change tracker if no scope is open. */
     void reportWrite(@Nullable UndoLog log) {
         elements.reportChangeAtUnknownIndex();
-        notifyKeeper(log);
+        notifyTracker(log);
     }
 
     /** Reports a completed change at a known index. */
     void reportWrite(@Nullable UndoLog log, int index, int removed, int added) {
         elements.reportSplice(index, removed, added);
-        notifyKeeper(log);
+        notifyTracker(log);
     }
 
-    private void notifyKeeper(@Nullable UndoLog log) {
+    private void notifyTracker(@Nullable UndoLog log) {
         elements.noteWriter(this, log);
         if (log == null && mark < 0) { // A negative mark means watched.
             ChangeTracker.written(this);

@@ -263,7 +263,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     /** Reports a completed change to the {@link SpliceRecorder}, and to the change tracker if no scope is open. */
     private void reportWrite(@Nullable UndoLog log) {
         splices.reportChangeAtUnknownIndex();
-        notifyKeeper(log);
+        notifyTracker(log);
     }
 
     /** Reports a completed change of the bits from {@code first} to {@code last}, inclusive. */
@@ -281,7 +281,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
             }
             recorder.record(kept, before - kept, now - kept);
         }
-        notifyKeeper(log);
+        notifyTracker(log);
     }
 
     SpliceSource splices() {
@@ -301,7 +301,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         return word;
     }
 
-    private void notifyKeeper(@Nullable UndoLog log) {
+    private void notifyTracker(@Nullable UndoLog log) {
         if (log == null && mark < 0) { // A negative mark means watched.
             ChangeTracker.written(this);
         }
