@@ -77,6 +77,8 @@ public final class TransactionSource implements TransactionFailures.Source {
 
     private volatile boolean isRetired;
 
+    private volatile boolean isShared;
+
     private volatile boolean isPrimary = true;
 
     /** Set if this data source stores the decisions of a Jakarta manager's transactions. */
@@ -125,6 +127,9 @@ public final class TransactionSource implements TransactionFailures.Source {
         LeaseRegistry.of(environment).watch(this::atEnd);
         pools.add(order);
         registry.sources().add(0, this);
+        if (belongsTo(Environment.system())) {
+            share();
+        }
     }
 
     /**
@@ -158,6 +163,7 @@ public final class TransactionSource implements TransactionFailures.Source {
         isRetired = true;
         registry.sources().remove(this);
         pools.remove(order);
+        Deciders.share(transactions, false);
         if (isOfStore()) {
             deciders.remove(transactions);
         }
@@ -385,6 +391,14 @@ public final class TransactionSource implements TransactionFailures.Source {
         }
     }
 
+    /** Lets each test's environment ask this source for outcomes, also before it has used a connection. */
+    private void share() {
+        if (!isShared && !isRetired && !isOfStore()) {
+            isShared = true;
+            Deciders.share(transactions, true);
+        }
+    }
+
     /** Records that this thread will begin no further transaction on a connection. */
     void ended(JoinedConnection by) {
         begun.get().remove(by);
@@ -406,6 +420,10 @@ public final class TransactionSource implements TransactionFailures.Source {
     }
 
     private Connection open(Opener direct, Opener ordered) throws SQLException {
+        Environment caller = Environment.current();
+        if (caller != environment && caller != Environment.system()) {
+            share(); // One test has created this source, as by initializing a class, and another one uses it.
+        }
         Coordinator manager = coordinator();
         try {
             Connection managed = manager == null ? null : manager.connection(this, direct);

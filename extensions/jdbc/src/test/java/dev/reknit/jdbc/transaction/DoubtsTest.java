@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.cli.Reknit;
+import dev.reknit.jdbc.AtomicDataSource;
+import dev.reknit.jdbc.DataSources;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.TestDatabase;
 import dev.reknit.jdbc.Wire;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.time.SystemTime;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.h2.jdbcx.JdbcDataSource;
@@ -22,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Transactions that are in doubt because the deciding database is lost. */
+/** Transactions that are in doubt because the deciding database is lost, or no data source leads to it. */
 @Timeout(60)
 class DoubtsTest {
     @TempDir
@@ -57,6 +63,51 @@ class DoubtsTest {
                 .hasStackTraceContaining("Pass its pool to AtomicDataSource.of before the first durable object");
         try (Program program = new Program(DiskFolder.open(folder), database)) {
             assertThat(program.till.balance()).isEqualTo(Program.sum(database)).isBetween(2L, 3L);
+        }
+    }
+
+    /** As in {@code @BeforeAll} or a Spring context. */
+    @Test
+    void poolThatWasWrappedOutsideOfAnyTest_isAsked_untilItIsRetired() {
+        JdbcDataSource database = leaveInDoubt();
+        Environment system = Environment.system();
+        Map<Class<?>, Object> ofOtherTests = system.switchParts(new ConcurrentHashMap<>());
+        try {
+            DataSources.of(system).retire(AtomicDataSource.of(database));
+            assertThatThrownBy(this::recoverWithoutWrapping).hasStackTraceContaining("no AtomicDataSource leads");
+
+            AtomicDataSource wrapped = AtomicDataSource.of(database);
+            assertThat(recoverWithoutWrapping()).isEqualTo(Program.sum(database));
+            DataSources.of(system).retire(wrapped);
+        } finally {
+            system.switchParts(ofOtherTests);
+        }
+    }
+
+    /** As in a static field, whose class the first test has initialized. */
+    @Test
+    void poolThatSeveralTestsUse_isAsked() {
+        JdbcDataSource database = leaveInDoubt();
+        AtomicDataSource wrapped;
+        try (Environment.Binding firstTest = newEnvironment().bind()) {
+            wrapped = AtomicDataSource.of(database);
+        }
+        try (Environment.Binding secondTest = newEnvironment().bind()) {
+            long rows = Program.sum(wrapped);
+
+            assertThat(recoverWithoutWrapping()).isEqualTo(rows);
+            DataSources.of(Environment.current()).retire(wrapped);
+        }
+    }
+
+    private static Environment newEnvironment() {
+        return new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+    }
+
+    /** Returns the balance that a new environment recovers, whose own data source leads to another database. */
+    private long recoverWithoutWrapping() {
+        try (Program program = new Program(DiskFolder.open(folder), TestDatabase.emptyInMemory())) {
+            return program.till.balance();
         }
     }
 

@@ -4,7 +4,11 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.store.StoreException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,9 @@ public final class Deciders {
 
     /** Precedes the name of an application's own participant in the journal, so that it is not taken for a store. */
     public static final String CUSTOM_PREFIX = "custom participant ";
+
+    /** The sources that every environment may ask for an outcome. Guarded by itself. */
+    private static final Set<Source> SHARED = Collections.newSetFromMap(new WeakHashMap<>(2));
 
     private final List<Source> sources = new CopyOnWriteArrayList<>();
 
@@ -79,6 +86,20 @@ public final class Deciders {
         CheckpointGate.expectTransactions();
     }
 
+    /**
+     * Sets whether every environment may ask a source for outcomes. A test needs that to recover a store in an
+     * environment of its own, if its data source was created outside of that environment. The source is held weakly.
+     */
+    public static void share(Source source, boolean isShared) {
+        synchronized (SHARED) {
+            if (isShared) {
+                SHARED.add(source);
+            } else {
+                SHARED.remove(source);
+            }
+        }
+    }
+
     /** Removes a source whose application or store has closed. */
     public void remove(Source source) {
         sources.remove(source);
@@ -123,15 +144,47 @@ public final class Deciders {
     }
 
     /**
-     * Returns the database that has decided a unit.
+     * Returns the database that has decided a unit. If no source of this environment leads to it, the {@linkplain #share
+     * shared} ones are asked. The name has the database's identity, so each source that knows it gives the same answer.
      *
      * @param name of the deciding participant; for anything but a database, the result is null
      * @throws StoreException if no data source leads to that database, or one cannot be asked
      */
     public @Nullable Decider find(String name) {
-        if (!name.startsWith(PREFIX)) {
-            return null;
+        Decider own = findOwn(name);
+        if (own != null || !name.startsWith(PREFIX)) {
+            return own;
         }
+        List<Source> others;
+        synchronized (SHARED) {
+            others = new ArrayList<>(SHARED);
+        }
+        others.removeAll(sources);
+        StoreException unreachable = null;
+        try {
+            Decider shared = search(others, name);
+            if (shared != null) {
+                return shared;
+            }
+        } catch (StoreException failure) {
+            unreachable = failure; // It may concern the database of an unrelated test.
+        }
+        throw new StoreException(
+                "A " + name + " decides the outcome of an atomic call, and no AtomicDataSource leads to that database."
+                        + " Pass its pool to AtomicDataSource.of before the first durable object is constructed",
+                unreachable);
+    }
+
+    /**
+     * Returns the database with a name, if a source of this environment leads to it; otherwise null.
+     *
+     * @throws StoreException if it may be a database that cannot be asked
+     */
+    public @Nullable Decider findOwn(String name) {
+        return name.startsWith(PREFIX) ? search(sources, name) : null;
+    }
+
+    private static @Nullable Decider search(List<Source> sources, String name) {
         StoreException unreachable = null;
         for (Source each : sources) {
             try {
@@ -143,12 +196,9 @@ public final class Deciders {
                 unreachable = failure;
             }
         }
-        throw unreachable != null
-                ? unreachable
-                : new StoreException(
-                        "A " + name
-                                + " decides the outcome of an atomic call, and no AtomicDataSource leads to that database."
-                                + " Pass its pool to AtomicDataSource.of before the first durable object is constructed",
-                        null);
+        if (unreachable != null) {
+            throw unreachable;
+        }
+        return null;
     }
 }

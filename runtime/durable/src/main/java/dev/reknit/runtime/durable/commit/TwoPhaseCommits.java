@@ -66,7 +66,7 @@ public final class TwoPhaseCommits {
 
     private static void letDeciderForget(Deciders deciders, String deciderName, List<UUID> units) {
         try {
-            Decider database = deciders.find(deciderName);
+            Decider database = deciders.findOwn(deciderName);
             if (database != null) {
                 database.forget(units);
             }
