@@ -25,7 +25,7 @@ class DeclaredConstantsTest {
             "reknit/constants = com.acme.Roles",
             "reknit/constants = com.acme.Patron.IS_RARE");
 
-    /** Each argument puts a key, or with a minus removes it. A final field holds a key, and keeps its stored copy. */
+    /** Each argument puts a key, or with a minus removes it. A final field holds the constant that is also a key. */
     private static final String RATES = """
             @Checkpointed public class Rates {
                 record Zone(String name) {}
@@ -54,6 +54,39 @@ class DeclaredConstantsTest {
                     Runtime.getRuntime().halt(0);
                 }
             }""";
+
+    /** Counts its runs under each object of a final field. The call in the initializer makes the constants data. */
+    private static final String TARIFFS = """
+            @Checkpointed(recoverFinals = true) public class Tariffs {
+                static final class Rate { final int percent; Rate(int percent) { this.percent = percent; } }
+                static final class Plan { final List<Rate> rates; Plan(List<Rate> rates) { this.rates = rates; } }
+                record Offer(Rate rate, List<String> notes) {}
+                static class Known {
+                    static final Rate STANDARD = new Rate(Math.abs(19)), REDUCED = new Rate(7), LOW = new Rate(5);
+                    static final Rate ZERO = new Rate(0), LUXURY = new Rate(30);
+                    static final Plan BASIC = new Plan(List.of(ZERO));
+                }
+                final Rate usual = Known.STANDARD;
+                final Set<Rate> reduced = Set.of(Known.REDUCED, Known.LOW);
+                final Plan plan = Known.BASIC;
+                final Offer offer = new Offer(Known.LUXURY, new ArrayList<>());
+                final Map<Object, Integer> runs = new LinkedHashMap<>();
+                @Journaled void count() {
+                    for (Object each : List.of(Known.STANDARD, Known.REDUCED, Known.BASIC, Known.ZERO, Known.LUXURY)) {
+                        runs.merge(each, 1, Integer::sum);
+                    }
+                    runs.putIfAbsent(usual, 0);
+                }
+                public static void main(String[] unused) {
+                    Tariffs tariffs = new Tariffs();
+                    tariffs.count();
+                    System.out.println(tariffs.usual.percent + " " + tariffs.runs.values() + " "
+                            + tariffs.reduced.contains(Known.LOW));
+                    Runtime.getRuntime().halt(0);
+                }
+            }""";
+
+    private static final List<String> KNOWN = List.of("reknit/constants = com.acme.Tariffs$Known");
 
     @TempDir
     Path folder;
@@ -129,8 +162,36 @@ class DeclaredConstantsTest {
 
         program.build(RATES, List.of("reknit/constants = com.acme.Rates$Known"));
         assertThat(program.run(true, "-STANDARD", "HOME")).isEqualTo("[false] [1] 1");
-        assertThat(program.run(true, "swap", "home")).isEqualTo("[false] [2] 1");
-        assertThat(program.run(true)).isEqualTo("[true] [3] 1");
+        assertThat(program.run(true, "swap", "home")).isEqualTo("[false] [2] 0");
+        assertThat(program.run(true)).isEqualTo("[true] [3] 0");
+    }
+
+    @Test
+    void copiesThatFinalFieldsLeadTo_areTheConstants_beforeAndAfterTheirDeclaration() throws Exception {
+        DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder).build(TARIFFS, List.of());
+        assertThat(program.run(true)).isEqualTo("19 [1, 1, 1, 1, 1] true");
+        assertThat(program.run(true)).isEqualTo("19 [2, 2, 2, 2, 2] true");
+
+        assertThat(program.build(TARIFFS, KNOWN).run(true)).isEqualTo("19 [3, 3, 3, 3, 3] true");
+        assertThat(program.run(true)).isEqualTo("19 [4, 4, 4, 4, 4] true");
+    }
+
+    @Test
+    void copyOfAnEditedConstant_keepsItsData() throws Exception {
+        DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder).build(TARIFFS, List.of());
+        assertThat(program.run(true)).isEqualTo("19 [1, 1, 1, 1, 1] true");
+
+        String edited = TARIFFS.replace("abs(19)", "abs(21)").replace("Rate(0)", "Rate(1)");
+        assertThat(program.build(edited, KNOWN).run(true)).isEqualTo("19 [1, 2, 1, 1, 2, 1, 1, 1] true");
+    }
+
+    @Test
+    void objectThatTheStoreTellsFromAConstant_staysDistinct() throws Exception {
+        String distinct = TARIFFS.replace("usual = Known.STANDARD", "usual = new Rate(19)");
+        DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder).build(distinct, KNOWN);
+        assertThat(program.run(true)).isEqualTo("19 [1, 1, 1, 1, 1, 0] true");
+
+        assertThat(program.build(TARIFFS, KNOWN).run(true)).isEqualTo("19 [2, 2, 2, 2, 2, 0] true");
     }
 
     @Test

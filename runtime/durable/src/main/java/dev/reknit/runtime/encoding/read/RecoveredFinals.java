@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A mutable object that the constructor has created is filled in place whenever it can take the saved contents,
  * because the constructor may have bound a listener or a view to it. The code therefore decides the class, capacity and
- * order of a collection. Every other value is replaced. Immutable objects are never overwritten, since the application
- * may share them.
+ * order of a collection. Every other value is replaced, except for {@link UnchangedObjects}. Immutable objects are never
+ * overwritten, since the application may share them.
  *
  * <p>The <i>constructed</i> object of a field is the one that the constructor has put there. To <i>fill</i> it is to
  * load the saved data into it, and to <i>pair</i> is to find the saved object that it stands for. A <i>fixed</i> object
@@ -219,6 +219,15 @@ final class RecoveredFinals {
             }
         }
 
+        /** Returns whether a fixed object is about to replace the constructed one. */
+        boolean replacesFixed() {
+            int slot = stored.slot(number);
+            return constructed != null
+                    && !isKept
+                    && stored.slots().objects[slot] == null
+                    && stored.typeOf(slot).descriptor.isFixed();
+        }
+
         @Override
         public void paired(long savedNumber, Object existing) {
             int slot = stored.slot(savedNumber);
@@ -350,8 +359,19 @@ final class RecoveredFinals {
 
     /** Fills the constructed objects that no final field holds directly. Call it before any field is assigned. */
     void pairIndirectly() {
+        List<Assignment> replacing = new ArrayList<>(0);
         while (!unpaired.isEmpty()) {
-            unpaired.remove().pair();
+            Assignment each = unpaired.remove();
+            each.pair();
+            if (each.replacesFixed()) {
+                replacing.add(each);
+            }
+        }
+        if (!replacing.isEmpty()) {
+            UnchangedObjects unchanged = new UnchangedObjects(loader, fixed, filled);
+            for (Assignment each : replacing) {
+                unchanged.keep(stored.slot(each.number), Objects.requireNonNull(each.constructed));
+            }
         }
     }
 

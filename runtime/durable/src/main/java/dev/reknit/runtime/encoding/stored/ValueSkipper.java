@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding.stored;
 
 import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +11,20 @@ public final class ValueSkipper {
     private static final int MAX_DEPTH = 400;
 
     private final IntFunction<StoredClass> classes;
+    private final @Nullable BiConsumer<Descriptor, ByteInput> named;
     private int depth;
 
     /** Whether a {@link Descriptor#CONSTRUCTOR_VALUE} has been skipped since this flag was cleared. */
     private boolean hasConstructorValue;
 
     public ValueSkipper(IntFunction<StoredClass> classes) {
+        this(classes, null);
+    }
+
+    /** @param named receives each value that is saved by name, with an input at its fields, which it must not advance */
+    public ValueSkipper(IntFunction<StoredClass> classes, @Nullable BiConsumer<Descriptor, ByteInput> named) {
         this.classes = classes;
+        this.named = named;
     }
 
     /**
@@ -87,6 +95,9 @@ public final class ValueSkipper {
             throw in.damaged("values nested too deep");
         }
         hasConstructorValue |= type.name().equals(Descriptor.CONSTRUCTOR_VALUE);
+        if (named != null && type.kind() == Kind.NAMED) {
+            named.accept(type, in);
+        }
         switch (type.kind()) {
             case ENUM -> in.count();
             case VALUE, NAMED -> fields(type, in, numbers);

@@ -188,6 +188,21 @@ public final class ConstantSerializer extends Serializer {
         return null;
     }
 
+    /** Returns the name by which an object is saved, as {@code Class.field}; null if it is saved as data. */
+    public static @Nullable String qualifiedName(Object object) {
+        ConstantSerializer constants = ofConstant(object);
+        String name = constants == null ? null : constants.nameOf(object);
+        if (constants != null && name != null) {
+            return qualify(constants.type().getName(), name);
+        }
+        return Serializers.of(object.getClass()).hasDeclaredConstants ? DeclaredConstants.savedName(object) : null;
+    }
+
+    /** Returns the stored name of a constant as {@code Class.field}, given the name of the stored class. */
+    public static String qualify(String className, String name) {
+        return isOfOtherClass(name) ? name : className + '.' + name;
+    }
+
     private static boolean isSavedByFields(Class<?> type) {
         return Saveable.class.isAssignableFrom(type) || Serializers.of(type) instanceof FieldsSerializer;
     }

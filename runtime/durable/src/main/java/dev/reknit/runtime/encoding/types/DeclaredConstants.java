@@ -166,6 +166,11 @@ public final class DeclaredConstants {
         return NAMES.containsKey(value);
     }
 
+    /** Returns the name of a declared object; null for any other. */
+    static @Nullable String savedName(Object value) {
+        return NAMES.get(value);
+    }
+
     /** Returns whether an object is saved by a name that this instance resolves. */
     public boolean resolves(Object value) {
         Field field = fields.get(NAMES.get(value));
