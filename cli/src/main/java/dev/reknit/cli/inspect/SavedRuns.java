@@ -8,6 +8,7 @@ import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.StoredStates.StoredState;
 import dev.reknit.runtime.encoding.compare.StateNode;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.workflow.RunState;
@@ -23,9 +24,7 @@ import dev.reknit.workflow.internal.operator.RecordedValues;
 import dev.reknit.workflow.internal.operator.RunViews;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,8 +37,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiPredicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +47,6 @@ import org.jspecify.annotations.Nullable;
 public final class SavedRuns implements RunReader {
     /** The name of the shards, which also begins that of the other objects that hold runs. */
     public static final String SHARDS = "reknit.runs";
-
-    private static final Pattern HOLDER = Pattern.compile("process (\\d{1,18}) on (.*), started \\S+");
 
     private final NavigableMap<Id, Report> runs =
             new TreeMap<>(Comparator.comparing(Id::name).thenComparing(Id::key));
@@ -129,20 +124,7 @@ public final class SavedRuns implements RunReader {
 
     /** Returns the process that has the store open; empty if there certainly is none. */
     private static String holder(@Nullable Path folder) {
-        try {
-            if (folder == null) {
-                return "the process that holds the store, if any";
-            }
-            String line =
-                    Files.readString(folder.resolve("lock")).lines().findFirst().orElse("");
-            Matcher process = HOLDER.matcher(line);
-            boolean hasEnded = process.matches()
-                    && ProcessHandle.of(Long.parseLong(process.group(1))).isEmpty()
-                    && process.group(2).equals(InetAddress.getLocalHost().getHostName());
-            return hasEnded ? "" : line;
-        } catch (IOException noLock) {
-            return "";
-        }
+        return folder == null ? "the process that holds the store, if any" : SharedFiles.holder(folder);
     }
 
     private void add(StoredState stored, StoreInventory inventory) {

@@ -1,7 +1,10 @@
 package dev.reknit.runtime.store;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -53,6 +56,15 @@ record FolderHolder(String process, @Nullable String file) {
                 : new FolderHolder("", null);
     }
 
+    /** Reads the holder of a folder without locking it. A lock file that cannot be read names nobody. */
+    static FolderHolder of(Path folder) {
+        try {
+            return parse(Files.readString(folder.resolve(FolderLock.NAME)));
+        } catch (IOException noLock) {
+            return parse("");
+        }
+    }
+
     String text() {
         return file == null ? process : process + "\nfile " + file + "\n";
     }
@@ -61,25 +73,38 @@ record FolderHolder(String process, @Nullable String file) {
         return process.isEmpty();
     }
 
-    /**
-     * Returns whether the holder is another live process on this machine that wrote to the same lock file. A zombie
-     * process still has its id, but no command.
-     */
+    /** Returns whether the holder is another live process on this machine that wrote to the same lock file. */
     boolean isAliveBeside(FolderHolder self) {
-        Matcher there = PROCESS.matcher(process);
-        Matcher here = PROCESS.matcher(self.process);
-        if (file == null || !file.equals(self.file) || !there.matches() || !here.matches()) {
-            return false;
+        return file != null && file.equals(self.file) && otherLocalProcess() != null;
+    }
+
+    /**
+     * Returns the id of the holder; null unless it is another live process on this machine. A zombie process still has
+     * its id, but no command. The start time distinguishes a later process that has got the same id.
+     */
+    @Nullable
+    Long otherLocalProcess() {
+        Matcher named = PROCESS.matcher(process);
+        if (!named.matches() || !named.group(2).equals(host())) {
+            return null;
         }
-        if (!there.group(2).equals(here.group(2)) || there.group(1).equals(here.group(1))) {
-            return false;
-        }
-        return ProcessHandle.of(Long.parseLong(there.group(1)))
-                .map(ProcessHandle::info)
-                .filter(each -> each.command().isPresent() || each.arguments().isPresent())
-                .flatMap(ProcessHandle.Info::startInstant)
-                .filter(each -> isNear(each, there.group(3)))
-                .isPresent();
+        long pid = Long.parseLong(named.group(1));
+        boolean isAlive = pid != ProcessHandle.current().pid()
+                && ProcessHandle.of(pid)
+                        .map(ProcessHandle::info)
+                        .filter(each -> each.command().isPresent() || each.arguments().isPresent())
+                        .flatMap(ProcessHandle.Info::startInstant)
+                        .filter(each -> isNear(each, named.group(3)))
+                        .isPresent();
+        return isAlive ? pid : null;
+    }
+
+    /** Returns whether the holder ran on this machine, where no process has its id any longer. */
+    boolean hasEnded() {
+        Matcher named = PROCESS.matcher(process);
+        return named.matches()
+                && ProcessHandle.of(Long.parseLong(named.group(1))).isEmpty()
+                && named.group(2).equals(host());
     }
 
     private static boolean isNear(Instant started, String recorded) {

@@ -82,6 +82,17 @@ public final class SharedFiles {
         return FolderHolder.ofThisProcess(null).process();
     }
 
+    /** Describes the process that the lock of a store's folder names; empty if there certainly is none. */
+    public static String holder(Path folder) {
+        FolderHolder holder = FolderHolder.of(folder);
+        return holder.hasEnded() ? "" : holder.process();
+    }
+
+    /** Returns the id of the {@link #holder}; null unless it is another live process on this machine. */
+    public static @Nullable Long holderPid(Path folder) {
+        return FolderHolder.of(folder).otherLocalProcess();
+    }
+
     /** Returns the name of this machine. */
     public static String thisHost() {
         return FolderHolder.host();

@@ -63,7 +63,7 @@ class RemediesTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the quoting of a POSIX shell")
     void command_protectsItsArgumentsFromTheShellAndTheCommandLine() {
         Remedy remedy = new Remedy("", "complete", "--string", List.of("@@pay", "-1", "it's\n"));
         assertThat(Remedies.command(Remedies.prefix(List.of("my runs")), remedy))
