@@ -67,6 +67,10 @@ final class AttemptStages {
         wasUnobserved = call.wasUnobserved;
     }
 
+    boolean isDeferred() {
+        return kind != null;
+    }
+
     @Nullable
     PendingCall pending() {
         return callersStage instanceof PendingCall call ? call : null;
@@ -99,6 +103,9 @@ final class AttemptStages {
     @Nullable
     Object start(@Nullable Object result, boolean ofAttempt) {
         attemptToken = DependentStage.origin(result);
+        if (callersStage != null) {
+            callersStage.inheritCancellation(result);
+        }
         Object stage;
         // A pool (a redundant field) has already left its attempt. The work that starts here still belongs to that
         // attempt, so it runs with the attempt's mark, which counts nested non-idempotent calls.

@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -58,12 +60,12 @@ record DeferredCall(
             result = body == null ? chain.method().body().invoke(self, arguments) : body.make();
         } catch (Throwable failure) {
             int timedFor = failure instanceof SlowPathSignal signal ? signal.timedFor : 0;
-            return driver(direct, tickets, subscription, timedFor).failed(failure);
+            return requireNonNull(driver(direct, tickets, subscription, timedFor).failed(failure));
         }
         PendingCall pending = PendingCall.begin(direct, tickets, result, self, arguments, body, subscription);
         return pending != null
                 ? pending
-                : driver(direct, tickets, subscription, /* timedFor= */ 0).follow(result);
+                : requireNonNull(driver(direct, tickets, subscription, /* timedFor= */ 0).follow(result));
     }
 
     private StageDriver driver(PolicyChain direct, long[] tickets, LazyCall<Object> subscription, int timedFor) {
@@ -84,6 +86,6 @@ record DeferredCall(
             Function<Object, @Nullable CompletableFuture<?>> rest) {
         Run run = new Run(chain, self, arguments, /* tickets= */ null, body, /* timedFor= */ 1);
         run.stages().deferBy(kind, work, rest);
-        return new StageDriver(run).failed(SlowPathSignal.TAKEN);
+        return requireNonNull(new StageDriver(run).failed(SlowPathSignal.TAKEN));
     }
 }

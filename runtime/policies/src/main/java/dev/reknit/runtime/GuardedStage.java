@@ -45,7 +45,7 @@ public class GuardedStage extends DependentStage<Object> {
      *
      * @param token a new object, by which dependent stages identify this call
      */
-    GuardedStage(CapturedContext carried, Object token) {
+    GuardedStage(CapturedContext carried, Origin token) {
         super(/* origin= */ token);
         this.context = carried;
     }

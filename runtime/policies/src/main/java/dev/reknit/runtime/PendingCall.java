@@ -7,7 +7,6 @@ import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.CallMarks;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,7 @@ final class PendingCall extends GuardedStage
     final boolean wasUnobserved;
 
     /** Also the token of this stage, which saves an object. */
-    private final AtomicInteger state;
+    private final Origin state;
 
     private final PendingPath path;
     private final long[] tickets;
@@ -73,7 +72,7 @@ final class PendingCall extends GuardedStage
     private @Nullable Runnable continuation;
 
     private PendingCall(
-            AtomicInteger state,
+            Origin state,
             PendingPath path,
             long[] tickets,
             AdmittedAttempt[] admitted,
@@ -143,7 +142,7 @@ final class PendingCall extends GuardedStage
         CallMarks marks = chain.firstAttempts() != null || AttemptMark.isUsed()
                 ? CallMarks.resume(chain.name(), chain.plan().encloses())
                 : null;
-        AtomicInteger state = isLazy ? new AtomicInteger() : new AtomicInteger(STARTED);
+        Origin state = new Origin(isLazy ? 0 : STARTED);
         PendingCall call =
                 new PendingCall(state, path, tickets, admitted, marks, attempt, self, arguments, body, subscription);
         call.follow();
@@ -173,6 +172,7 @@ final class PendingCall extends GuardedStage
         if (attempt instanceof LazyStage) {
             LazyStage.start(attempt);
         } else {
+            inheritCancellation(attempt);
             var unused = attempt.handle(this);
         }
         if (subscription != null) {

@@ -16,11 +16,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While a {@link LazyStage} is starting, its value passes the layers at once, and may end the call. Every other step
  * waits until the start has returned, so attempts neither overlap nor pile up on the stack.
+ *
+ * <p>An attempt that returns null instead of a stage has returned normally, so the layers see the value null and repeat
+ * nothing. The caller gets null, as without policies. If it already holds a stage, that stage fails.
  */
 final class StageDriver {
     private final Run run;
     private final LayerChain layers;
     private final GuardedStage result;
+
+    /** Whether the outcome is that of an attempt that has returned null instead of a stage. */
+    private boolean lacksStage;
+
+    /** Whether the call has ended with such an outcome. */
+    private volatile boolean endedWithoutStage;
 
     @SuppressWarnings("unchecked") // AttemptStages checks the type of each result.
     StageDriver(Run run) {
@@ -30,7 +39,7 @@ final class StageDriver {
         if (subscription != null) {
             run.stages().deferBy(subscription.adapter, (LazyCall<Object>) subscription, /* rest= */ null);
         }
-        this.result = new GuardedStage(run.carried(), /* token= */ new Object());
+        this.result = new GuardedStage(run.carried(), new DependentStage.Origin(/* state= */ 0));
         result.onAbandoned(this::cancelled);
         run.stages().callerHolds(result);
     }
@@ -61,7 +70,7 @@ final class StageDriver {
 
     /** Continues a call whose first attempt has returned, without a run if possible. Returns the caller's stage. */
     @SuppressWarnings("unchecked") // PendingCall checks the type of the result.
-    static CompletableFuture<Object> follow(
+    static @Nullable CompletableFuture<Object> follow(
             PolicyChain chain,
             long @Nullable [] tickets,
             @Nullable Object result,
@@ -79,6 +88,7 @@ final class StageDriver {
     }
 
     /** Waits for the stage of the first attempt, and returns the caller's stage. */
+    @Nullable
     CompletableFuture<Object> follow(@Nullable Object stage) {
         // The woven method leaves admissions only after the stage has completed normally, so this does not block.
         if (layers.hasLeftInnerLayers() && stage instanceof CompletableFuture<?> complete) {
@@ -89,12 +99,14 @@ final class StageDriver {
         if (started instanceof CompletionStage<?>) {
             drive(await(layers.started(started), started, /* attempt= */ true));
         } else {
+            lacksStage = Stages.isMissing(started, run.method());
             drive(layers.firstReturned(started));
         }
-        return result;
+        return forCaller();
     }
 
     /** Continues after a first attempt that threw or was not made. */
+    @Nullable
     CompletableFuture<Object> failed(Throwable failure) {
         drive(layers.firstFailed(failure));
         // All threads share a SlowPathSignal, and would contend for its lock to read its cause.
@@ -102,7 +114,12 @@ final class StageDriver {
             // Restores the interrupt status, since the caller gets a stage and cannot catch the exception.
             Thread.currentThread().interrupt();
         }
-        return result;
+        return forCaller();
+    }
+
+    /** Returns the method's result, which is never null for a subscription or other deferred work. */
+    private @Nullable CompletableFuture<Object> forCaller() {
+        return endedWithoutStage && !run.stages().isDeferred() ? null : result;
     }
 
     /** Runs steps until one has to wait. A null step means that a callback will continue. */
@@ -131,7 +148,10 @@ final class StageDriver {
 
     private @Nullable Step done() {
         Throwable failure = run.failure();
-        if (failure == null) {
+        if (failure == null && lacksStage && run.value() == null) {
+            endedWithoutStage = true;
+            result.fail(Stages.missing(run.method()));
+        } else if (failure == null) {
             if (!result.succeed(run.value())) {
                 run.preempted(result.received());
             }
@@ -143,6 +163,7 @@ final class StageDriver {
     }
 
     private @Nullable Step proceedAfterDelay() {
+        lacksStage = false;
         long nanos = layers.waitNanos();
         if (nanos == 0) {
             return layers.proceed();
@@ -204,6 +225,7 @@ final class StageDriver {
      * @param attempt true for the stage of an attempt; false for one that a layer has supplied
      */
     private @Nullable Step await(@Nullable Object candidate, @Nullable Object work, boolean attempt) {
+        lacksStage = attempt && Stages.isMissing(candidate, run.method());
         if (!(candidate instanceof CompletionStage<?> stage)) {
             run.succeed(candidate);
             return settle(attempt);

@@ -41,6 +41,17 @@ public final class Stages {
         }
     }
 
+    /** Returns whether an attempt has returned null instead of its work. A suspend function's alternate may do so. */
+    public static boolean isMissing(@Nullable Object result, Guarded method) {
+        return result == null && !(method.deferred() instanceof SuspendFunction);
+    }
+
+    /** Returns the failure for an attempt whose work {@link #isMissing}. */
+    public static NullPointerException missing(Guarded method) {
+        return new NullPointerException(method.site() + " returned null instead of a future or publisher; return a"
+                + " completed or empty one, such as CompletableFuture.completedFuture(null)");
+    }
+
     /** Waits for a future and returns its value or throws its failure; returns anything else as it is. */
     public static @Nullable Object await(@Nullable Object result) throws Throwable {
         if (!(result instanceof Future<?> future)) {

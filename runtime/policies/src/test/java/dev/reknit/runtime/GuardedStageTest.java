@@ -20,7 +20,7 @@ class GuardedStageTest {
 
     private final Environment environment = new Environment(SystemTime.INSTANCE, AT_ONCE, null);
     private final GuardedStage stage =
-            new GuardedStage(CapturedContext.of(environment, GuardedStageTest.class), new Object());
+            new GuardedStage(CapturedContext.of(environment, GuardedStageTest.class), new DependentStage.Origin(0));
 
     @Test
     void waitEndsBeforeItsHandleIsStored_cancellationStillReachesTheAttempt() {

@@ -60,6 +60,9 @@ final class StageHedgeLayer implements Layer {
         @Override
         public CompletionStage<?> startRival() throws Throwable {
             Object result = carried.run(run::again);
+            if (Stages.isMissing(result, run.method())) {
+                throw Stages.missing(run.method());
+            }
             CompletionStage<?> rival =
                     result instanceof CompletionStage<?> stage ? stage : CompletableFuture.completedFuture(result);
             if (work != null) {
