@@ -23,6 +23,7 @@
         <module>microprofile</module>
         <module>reactor</module>
         <module>opentelemetry</module>
+        <module>rewrite</module>
         <module>s3</module>
         <module>sftp</module>
         <module>spring-boot</module>
