@@ -7,6 +7,7 @@ import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.LogSettings;
 import dev.reknit.runtime.store.OneByOne;
 import dev.reknit.runtime.store.Store;
@@ -16,12 +17,21 @@ import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Supplier;
 
 /** A simulated process: a separate environment with a store on a disk that outlives it. */
 public final class World implements AutoCloseable {
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    /** How many killed processes keep their stores open, since a test may still use their objects. */
+    private static final int MAX_KILLED = 16;
+
+    /** The stores of the most recently killed processes. Each has a thread until it is closed. */
+    private static final Queue<Collection<Store>> KILLED = new ArrayDeque<>();
 
     public static final LogSettings LOG =
             LogSettings.DEFAULTS.withSegmentBytes(2 << 10).withAsyncDelay(Duration.ofMinutes(1));
@@ -95,6 +105,15 @@ public final class World implements AutoCloseable {
     /** Stops abruptly, like a killed process. */
     public void vanish() {
         binding.close();
+        Collection<Store> stores = Stores.of(environment).open().values();
+        synchronized (KILLED) {
+            KILLED.add(stores);
+            if (KILLED.size() > MAX_KILLED) {
+                Collection<Store> oldest = KILLED.remove();
+                // Closing waits for file operations, which the test of that process may have blocked.
+                IoThread.executor().execute(() -> oldest.forEach(Store::close));
+            }
+        }
     }
 
     /** Stops the threads of a killed process. Call it after the folder is closed, so that they cannot write. */
@@ -105,6 +124,6 @@ public final class World implements AutoCloseable {
     /** Crashes, losing whatever is not durable. */
     public void crash(SimulatedDisk disk, long seed) {
         disk.crash(seed);
-        binding.close();
+        vanish();
     }
 }
