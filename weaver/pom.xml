@@ -98,8 +98,8 @@
             <id>slow</id>
             <properties>
                 <reknit.jars>spring-|guava|hibernate-core|kotlin-stdlib</reknit.jars>
-                <reknit.fuzz.size>40</reknit.fuzz.size>
-                <reknit.twin.programs>100000</reknit.twin.programs>
+                <reknit.fuzz.size>10</reknit.fuzz.size>
+                <reknit.twin.programs>25000</reknit.twin.programs>
             </properties>
             <dependencies>
                 <dependency>

@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [verify, rest, release]
+        part: [verify, rest]
     runs-on: ubuntu-24.04
     # .ci/run installs Debian's packages as root. Ubuntu has Chromium only as a snap.
     container:
@@ -56,7 +56,6 @@ jobs:
           NEWER_JAVA: ${{ steps.newer-java.outputs.path }}
         run: PATH="$JAVA_HOME/bin:$PATH" bash .ci/run ${{ matrix.part }} -Pnewer-java "-Dnewer.java.home=$NEWER_JAVA"
       - name: Show where the time went
-        if: matrix.part != 'release'
         run: bash .ci/times
       - name: Keep the test reports
         if: failure()

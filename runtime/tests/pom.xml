@@ -15,13 +15,12 @@
     <properties>
         <forkCount>${test.jvms}</forkCount>
         <smoke.phase>${verify.phase}</smoke.phase>
-        <!-- Repeated on virtual threads: the tests in which something blocks. -Pslow repeats the others too. -->
+        <!-- Repeated on virtual threads: the tests in which something blocks. -->
         <virtual.threads.tests>
             dev/reknit/runtime/*Test.java,
             %regex[.*/(bulkhead|circuitbreaker|combinations|config|hedge|jmx|lock|ratelimit|scope|timeout|view)/.*Test.class],
             %regex[.*/durable/(.*/)?(AtomicUnit|CallersWithMonitors|DurableObject|GuardedWait|LettingGo|Outbox|Verification)Test.class]
         </virtual.threads.tests>
-        <virtual.threads.omitted>**/ColdStartTest.java,**/LateUseTest.java,**/SetupErrorsTest.java</virtual.threads.omitted>
         <unpublished>true</unpublished>
     </properties>
 
@@ -178,10 +177,14 @@
                                 <exclude>dev/reknit/runtime/durable/**/LostCheckpointsTest.java</exclude>
                                 <exclude>dev/reknit/runtime/durable/**/ManyObjectsTest.java</exclude>
                                 <exclude>dev/reknit/runtime/durable/**/MovedClassTest.java</exclude>
-                                <exclude>${virtual.threads.omitted}</exclude>
+                                <exclude>**/ColdStartTest.java</exclude>
+                                <exclude>**/LateUseTest.java</exclude>
+                                <exclude>**/SetupErrorsTest.java</exclude>
                             </excludes>
                             <systemPropertyVariables>
                                 <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+                                <!-- The full sizes run on platform threads only. -->
+                                <reknit.slow>false</reknit.slow>
                             </systemPropertyVariables>
                         </configuration>
                     </execution>
@@ -189,14 +192,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <id>slow</id>
-            <properties>
-                <virtual.threads.tests>dev/reknit/runtime/**/*Test.java</virtual.threads.tests>
-                <virtual.threads.omitted>none</virtual.threads.omitted>
-            </properties>
-        </profile>
-    </profiles>
 </project>

@@ -158,8 +158,14 @@
     </build>
 
     <profiles>
+        <!-- The whole suites take more than an hour. They run for a release. -->
         <profile>
-            <id>slow</id>
+            <id>sweeps</id>
+            <activation>
+                <property>
+                    <name>reknit.sweeps</name>
+                </property>
+            </activation>
             <modules>
                 <module>collections</module>
                 <module>math</module>

@@ -83,7 +83,12 @@
 
     <profiles>
         <profile>
-            <id>slow</id>
+            <id>sweeps</id>
+            <activation>
+                <property>
+                    <name>reknit.sweeps</name>
+                </property>
+            </activation>
             <properties>
                 <suite.tests>.*</suite.tests>
                 <suite.forms>retry bulkhead checkpointed nested built</suite.forms>

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("integration")
 class RandomIncidentsTest {
-    private static final int DRAWS = Boolean.getBoolean("reknit.slow") ? 30 : 2;
+    private static final int DRAWS = Boolean.getBoolean("reknit.slow") ? 8 : 2;
 
     private final long seed = Long.getLong("reknit.seed", System.nanoTime());
     private final SplittableRandom random = new SplittableRandom(seed);

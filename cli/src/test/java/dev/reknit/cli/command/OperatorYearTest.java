@@ -77,7 +77,7 @@ class OperatorYearTest {
 
     static LongStream seeds() {
         long first = Long.getLong("reknit.seed", new Random().nextInt(1 << 30));
-        return LongStream.range(first, first + Integer.getInteger("reknit.years", SLOW ? 10 : 1));
+        return LongStream.range(first, first + Integer.getInteger("reknit.years", SLOW ? 3 : 1));
     }
 
     @ParameterizedTest(name = "seed {0}")

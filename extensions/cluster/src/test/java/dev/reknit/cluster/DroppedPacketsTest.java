@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIf(value = "dev.reknit.cluster.Hosts#areAvailable", disabledReason = "needs root, iproute2 and nftables")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DroppedPacketsTest {
-    private static final int ROUNDS = Integer.getInteger("reknit.cluster.rounds", 32);
+    /** By default, each partition is applied once to the leader and once to a follower. */
+    private static final int ROUNDS = Integer.getInteger("reknit.cluster.rounds", 2 * Partition.values().length);
+
     private static final List<String> NAMES = TestCluster.NAMES;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

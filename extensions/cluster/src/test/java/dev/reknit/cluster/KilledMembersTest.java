@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 45, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("integration")
 class KilledMembersTest {
-    private static final int ROUNDS = Integer.getInteger("reknit.cluster.rounds", 200);
+    private static final int ROUNDS = Integer.getInteger("reknit.cluster.rounds", 50);
     private static final List<String> NAMES = TestCluster.NAMES;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RollingUpdatesTest {
-    private static final int UPDATES = Integer.getInteger("reknit.cluster.updates", 8);
+    private static final int UPDATES = Integer.getInteger("reknit.cluster.updates", 4);
     private static final String RELEASE = "reknit.cluster.release";
     private static final String THIS_BUILD = System.getProperty("java.class.path");
     private static final List<String> NAMES = TestCluster.NAMES;

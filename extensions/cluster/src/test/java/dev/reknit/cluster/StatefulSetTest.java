@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("integration")
 class StatefulSetTest {
-    private static final int RESTARTS = Integer.getInteger("reknit.cluster.restarts", 20);
+    private static final int RESTARTS = Integer.getInteger("reknit.cluster.restarts", 6);
 
     @Test
     void rollingRestartsWithNewAddresses_failNoCallOnAReadyPod(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)

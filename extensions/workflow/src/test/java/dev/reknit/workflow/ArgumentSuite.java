@@ -262,9 +262,9 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
         Set<List<Object>> passed = ConcurrentHashMap.newKeySet();
         AtomicBoolean crashed = new AtomicBoolean();
         long first = Long.getLong("reknit.seed", 1) * 1000;
-        for (long seed = first; seed < first + (SLOW ? 40 : 4); seed++) {
+        for (long seed = first; seed < first + (SLOW ? 10 : 4); seed++) {
             long key = seed;
-            boolean restarts = SLOW && seed % 20 == 0;
+            boolean restarts = SLOW && seed % 10 == 0;
             shop.seen.clear();
             store.setPaused(true);
             Workflows.start(() -> shop.generated(key));

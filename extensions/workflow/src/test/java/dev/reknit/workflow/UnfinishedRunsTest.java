@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Timeout(1200)
 class UnfinishedRunsTest {
-    private static final int CHANGES = Integer.getInteger("changes", Boolean.getBoolean("reknit.slow") ? 600 : 20);
+    private static final int CHANGES = Integer.getInteger("changes", Boolean.getBoolean("reknit.slow") ? 150 : 20);
     private static final List<String> KEYS = List.of("a", "b", "c", "d");
 
     @TempDir

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -50,14 +49,23 @@ final class RandomEdits {
 
     private final long seed = Long.getLong("reknit.seed", System.nanoTime());
     private final Random random = new Random(seed);
-    private final Set<Edit> active = EnumSet.of(Edit.DURABLE);
-    private final List<Edit> deck = new ArrayList<>();
+    private final Set<Edit> active = EnumSet.noneOf(Edit.class);
+    private final List<Edit> deck = new ArrayList<>(List.of(Edit.values()));
 
-    /** Compares the given files, folders and jars after each step. */
+    /** Starts from a random project, so that the seed decides whether an edit adds or removes its feature. */
+    RandomEdits() {
+        for (Edit each : deck) {
+            if (each != Edit.ERROR && random.nextBoolean()) {
+                active.add(each);
+            }
+        }
+    }
+
+    /** Makes each kind of edit once, and compares the given files, folders and jars after each step. */
     void check(Path folder, Tool tool, String... outputs) throws Exception {
         Path project = folder.resolve("incremental");
         List<Edit> history = new ArrayList<>();
-        for (int step = 0; step <= Integer.getInteger("builds.steps", 30); step++) {
+        for (int step = 0; ; step++) {
             String context = "seed " + seed + ", after " + history;
             System.out.println(context);
             Build incremental = build(tool, project, false);
@@ -75,18 +83,17 @@ final class RandomEdits {
                             .isNotEmpty()
                             .isEqualTo(digests(clean.resolve(each)));
                 }
+                if (deck.isEmpty()) {
+                    return;
+                }
             }
-            for (int edits = 1 + random.nextInt(2); edits > 0; edits--) {
+            for (int edits = Math.min(deck.size(), 1 + random.nextInt(2)); edits > 0; edits--) {
                 history.add(edit());
             }
         }
     }
 
-    /** Makes each kind of edit once before it repeats any. */
     private Edit edit() {
-        if (deck.isEmpty()) {
-            Collections.addAll(deck, Edit.values());
-        }
         Edit next = deck.remove(random.nextInt(deck.size()));
         if (!active.remove(next)) {
             active.add(next);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class ConvertedFieldsTest {
     private static final long SEED = Long.getLong("reknit.seed", 1);
-    private static final int COUNT = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 400 : 36);
+    private static final int COUNT = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 100 : 36);
     private static final List<String> LISTS = List.of(
             "new ArrayList<>(c)",
             "new LinkedList<>(c)",

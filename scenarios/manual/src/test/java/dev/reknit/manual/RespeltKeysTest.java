@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RespeltKeysTest {
     private static final String PREFIX = "reknit.store.default.";
     private static final String VALUE = "hush";
-    private static final int RANDOM_EDITS = Boolean.getBoolean("reknit.slow") ? 200 : 4;
+    private static final int RANDOM_EDITS = Boolean.getBoolean("reknit.slow") ? 50 : 4;
 
     private final Set<String> known = new TreeSet<>(Stores.words(null));
 

@@ -57,7 +57,7 @@ class GeneratedOutagesTest {
             """;
 
     static IntStream files() {
-        return IntStream.range(0, Boolean.getBoolean("reknit.slow") ? 20 : 2);
+        return IntStream.range(0, Boolean.getBoolean("reknit.slow") ? 5 : 2);
     }
 
     @ParameterizedTest

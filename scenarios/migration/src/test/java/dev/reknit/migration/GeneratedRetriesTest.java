@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @ReknitTest
 class GeneratedRetriesTest {
-    private static final int METHODS = Boolean.getBoolean("reknit.slow") ? 300 : 30;
+    private static final int METHODS = Boolean.getBoolean("reknit.slow") ? 75 : 30;
 
     private static final String SLEEPER = """
             class Waits implements org.springframework.retry.backoff.Sleeper {

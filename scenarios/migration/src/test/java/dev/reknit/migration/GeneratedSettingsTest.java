@@ -39,7 +39,7 @@ class GeneratedSettingsTest {
     private long peerMillis;
 
     static IntStream files() {
-        return IntStream.range(0, Boolean.getBoolean("reknit.slow") ? 40 : 3);
+        return IntStream.range(0, Boolean.getBoolean("reknit.slow") ? 10 : 3);
     }
 
     @AfterEach

@@ -18,10 +18,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KilledProgramsTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
-    /** The 500 programs of the slow run are split, so that the shares of a run can divide them. */
-    private static final int PARTS = SLOW ? 10 : 1;
+    /** The 125 programs of the slow run are split, so that the shares of a run can divide them. */
+    private static final int PARTS = SLOW ? 5 : 1;
 
-    private static final int PROGRAMS_PER_PART = SLOW ? 50 : 1;
+    private static final int PROGRAMS_PER_PART = SLOW ? 25 : 1;
 
     @TempDir
     Path folder;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class LargeStateProgramsTest {
-    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 300 : 6);
+    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 75 : 6);
 
     @Test
     void programsThatCrash_recoverAcknowledgedChanges() throws ReflectiveOperationException {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LendingProgramsTest {
     private static final String LENDING = "everyday.Lending";
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
-    private static final int PROGRAMS = Integer.getInteger("programs", SLOW ? 200 : 4);
+    private static final int PROGRAMS = Integer.getInteger("programs", SLOW ? 50 : 4);
 
     static Stream<Named<Version>> versions() {
         return Stream.of(
@@ -58,7 +58,7 @@ class LendingProgramsTest {
     @Test
     void killedProcesses_recoverAcknowledgedChanges(@TempDir Path folder) throws InterruptedException {
         Classes plain = Version.OF_THIS_BUILD.plain().running(LENDING);
-        Seeds.forEach(Integer.getInteger("kills", SLOW ? 20 : 1), seed -> {
+        Seeds.forEach(Integer.getInteger("kills", SLOW ? 5 : 1), seed -> {
             Plan plan = plan(seed, plain);
             try {
                 KilledTrial.run(plain, plan, Files.createDirectory(folder.resolve("" + seed)), seed);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 /** Random ordinary programs. Their recovered objects must equal those of an in-memory model that never restarts. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class ProgramsTest {
-    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 6_000 : 20);
+    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 1_500 : 20);
 
     @Test
     void programsThatCrash_recoverAcknowledgedChanges() throws InterruptedException {

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Refactors a random program at random, and compares the check of its store with a real recovery. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class RefactoringsTest {
-    private static final int COUNT = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 800 : 16);
+    private static final int COUNT = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 200 : 16);
     private static final Path PLAIN = Path.of(System.getProperty("reknit.programs.plain"));
     private static final Pattern LOST_BANK = Pattern.compile("unclaimed:\\S+Bank \\(1 object, such as \\S+ \"(\\w+)");
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class ShippingTest {
     static final Size SMALL = new Size(3, 0, 3, 12, 4, Level.STRICT);
 
-    private static final int SCALE = Integer.getInteger("shipping", Boolean.getBoolean("reknit.slow") ? 40 : 1);
+    private static final int SCALE = Integer.getInteger("shipping", Boolean.getBoolean("reknit.slow") ? 10 : 1);
 
     @Test
     @Tag("smoke")

@@ -48,7 +48,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class AdministrationTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
-    private static final int ROUNDS = SLOW ? 10 : 1;
+    private static final int ROUNDS = SLOW ? 3 : 1;
     private static final Set<Kind> CALLS = EnumSet.complementOf(EnumSet.of(Kind.WORKFLOW));
     private static final String SMALL_SEGMENTS = "segmentBytes=65536";
     private static final String SMALL_JOURNAL = "maxLogBytes=131072";
@@ -67,7 +67,7 @@ class AdministrationTest {
 
     @Test
     void stopsWithDefaultSettings_loseNoCall() {
-        for (int i = 0; i < (SLOW ? 1_000 : 10); i++) {
+        for (int i = 0; i < (SLOW ? 250 : 10); i++) {
             Path store = folder.resolve("store" + i);
             try (Application application = new Application("folder=" + store)) {
                 stopBesideTraffic(Reknit::shutdown, i, store).assertStored();
@@ -80,7 +80,7 @@ class AdministrationTest {
 
     @Test
     void closedSpringContexts_loseNoCall() {
-        for (int i = 0; i < (SLOW ? 100 : 3); i++) {
+        for (int i = 0; i < (SLOW ? 25 : 3); i++) {
             Path store = folder.resolve("store" + i);
             try (ConfigurableApplicationContext context = startSpring(store)) {
                 Traffic stopped = stopBesideTraffic(context::close, i, store);

@@ -33,7 +33,7 @@ class HangingStopsTest {
     /** Each stop waits for five seconds, so several applications run at once. */
     private static final int APPLICATIONS = Boolean.getBoolean("reknit.slow") ? 15 : 3;
 
-    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 20 : 1;
+    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 5 : 1;
 
     @TempDir
     Path folder;

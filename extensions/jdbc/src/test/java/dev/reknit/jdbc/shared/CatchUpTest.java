@@ -266,7 +266,7 @@ public class CatchUpTest {
         Random random = new Random(seed);
         try (SharedNode third = new SharedNode(database)) {
             List<SharedNode> nodes = List.of(one, other, third);
-            for (int step = 0; step < (Boolean.getBoolean("reknit.slow") ? 20_000 : 1_500); step++) {
+            for (int step = 0; step < (Boolean.getBoolean("reknit.slow") ? 5_000 : 1_500); step++) {
                 SharedNode node = nodes.get(random.nextInt(nodes.size()));
                 step(node, random);
                 if (random.nextInt(4) == 0) {

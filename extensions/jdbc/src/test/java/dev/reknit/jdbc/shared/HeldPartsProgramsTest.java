@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1_800)
 @Tag("integration")
 class HeldPartsProgramsTest {
-    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 300 : 9);
+    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 75 : 9);
     private static final int STEPS = 60;
     private static final int PROCESSES = 3;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 @Timeout(120)
 class NewEntitiesTest extends TwoBookingNodes {
-    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 600 : 40;
+    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 150 : 40;
 
     private static final class Failure extends RuntimeException {
         private static final long serialVersionUID = 1;

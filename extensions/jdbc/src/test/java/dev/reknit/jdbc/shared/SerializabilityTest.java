@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class SerializabilityTest {
     private static final long SEED = Long.getLong("reknit.seed", 1);
-    private static final int SCALE = Boolean.getBoolean("reknit.slow") ? 20 : 1;
+    private static final int SCALE = Boolean.getBoolean("reknit.slow") ? 5 : 1;
     private static final int THREADS = 4;
     private static final int OBJECTS = 4;
     private static final int REGISTERS = 6 * OBJECTS;

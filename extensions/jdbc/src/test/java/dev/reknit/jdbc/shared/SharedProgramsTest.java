@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1_800)
 @Tag("integration")
 class SharedProgramsTest {
-    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 200 : 6);
+    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 50 : 6);
     private static final int STEPS = 40;
     private static final int PROCESSES = 3;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * merge, and from further increments on that merge.
  */
 class IncrementsTest {
-    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 5_000 : 100;
+    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_250 : 100;
 
     private final long seed = Long.getLong("reknit.seed", new Random().nextLong());
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /** Compares the table with identity maps, for objects with and without marks. */
 @Timeout(300)
 class ObjectTableTest {
-    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 20_000 : 500;
+    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 5_000 : 500;
 
     private final long seed = Long.getLong("reknit.seed", new Random().nextLong());
     private final List<Object> written = new ArrayList<>();

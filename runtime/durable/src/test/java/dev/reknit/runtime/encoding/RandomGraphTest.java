@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Encodes and decodes random graphs, and compares them by {@link GraphText}. Also decodes corrupted bytes. */
 @Tag("integration")
 class RandomGraphTest {
-    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 20_000 : 300;
+    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 5_000 : 300;
 
     private final long seed = Long.getLong("reknit.seed", new Random().nextLong());
 

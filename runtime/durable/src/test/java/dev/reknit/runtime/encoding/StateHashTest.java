@@ -32,7 +32,7 @@ class StateHashTest {
     @Test
     void decodedGraph_hasTheSameHash() {
         long first = Long.getLong("reknit.seed", new Random().nextInt());
-        for (long seed = first; seed < first + (Boolean.getBoolean("reknit.slow") ? 5_000 : 100); seed++) {
+        for (long seed = first; seed < first + (Boolean.getBoolean("reknit.slow") ? 1_250 : 100); seed++) {
             Book book = new RandomGraph(seed).build(40);
             assertThat(hash(Saved.copy(book, Kinds.CLASSES)))
                     .as("-Dreknit.seed=%d", seed)

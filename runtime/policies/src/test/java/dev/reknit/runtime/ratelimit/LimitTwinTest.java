@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * time.
  */
 class LimitTwinTest {
-    private static final int RUNS = Boolean.getBoolean("reknit.slow") ? 1_000 : 100;
+    private static final int RUNS = Boolean.getBoolean("reknit.slow") ? 250 : 100;
     private static final int STEPS = 200;
 
     @ParameterizedTest

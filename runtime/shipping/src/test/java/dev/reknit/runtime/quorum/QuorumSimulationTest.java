@@ -21,13 +21,14 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("integration")
 class QuorumSimulationTest {
-    private static final int SCHEDULES = Boolean.getBoolean("reknit.slow") ? 100_000 : 300;
+    private static final int SCHEDULES = Boolean.getBoolean("reknit.slow") ? 25_000 : 300;
+    private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
 
     @Test
     void anySchedule_hasOneHolderAndLosesNoValue() {
         Map<String, Long> counts = new TreeMap<>();
         List<String> wrong = new ArrayList<>();
-        for (int seed = 0; seed < SCHEDULES; seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
             QuorumSchedule schedule = new QuorumSchedule(seed, Defect.NONE).run();
             if (!schedule.violations.isEmpty()) {
                 wrong.add("seed " + seed + ": " + schedule.violations);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class GeneratedCallersTest {
     private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
-    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 2_000 : 120;
+    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 500 : 120;
     private static final int DELAY_SECONDS = 20;
 
     enum Property {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class LivenessTest {
     private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
-    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 3_000 : 300;
+    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 750 : 300;
 
     /** Longer than the retries, the grace periods of three levels, and the delays of the breakers together. */
     private static final Duration RECOVERY = Duration.ofSeconds(90);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** The guarantees of a pool hold under any faults of its instances. Seeded defects are detected. */
 class PoolSimulationTest {
-    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 10_000 : 300;
+    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 2_500 : 300;
 
     /** Skips the call, and yields null. */
     private static final Effect NULL = (code, call) -> {

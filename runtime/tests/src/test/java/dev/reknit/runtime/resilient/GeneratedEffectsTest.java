@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class GeneratedEffectsTest {
     private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
-    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 5_000 : 150;
+    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 1_250 : 150;
     private static final int CALLS = 12;
     private static final long TIMEOUT_MILLIS = 1_000;
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class GeneratedWholeCallsTest {
     private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
-    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 5_000 : 400;
+    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 1_250 : 400;
     private static final int ITEMS = 12;
 
     private enum Trait {

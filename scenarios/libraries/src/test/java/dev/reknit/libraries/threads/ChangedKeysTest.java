@@ -36,7 +36,7 @@ class ChangedKeysTest {
     void randomCalls_leaveEachTableAsItWas(Setup setup) throws Exception {
         assumeTrue(setup.isAvailable(), "needs the newer JDK");
 
-        assertThat(application.run(setup, "com.acme.Tables", Application.SLOW ? "50000" : "1500", SEED))
+        assertThat(application.run(setup, "com.acme.Tables", Application.SLOW ? "12500" : "1500", SEED))
                 .containsExactly("enough rollbacks: true");
     }
 

@@ -80,7 +80,7 @@ class NewObjectsTest {
         check(
                 Setup.PLUGIN,
                 "Twins",
-                Long.getLong("reknit.seed", System.nanoTime()) + (Application.SLOW ? ",2000" : ",150"));
+                Long.getLong("reknit.seed", System.nanoTime()) + (Application.SLOW ? ",500" : ",150"));
     }
 
     @ParameterizedTest

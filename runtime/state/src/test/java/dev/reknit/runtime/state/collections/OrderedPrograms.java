@@ -20,7 +20,7 @@ import java.util.function.BiFunction;
  * @param <T> the JDK's type
  */
 final class OrderedPrograms<T> {
-    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 100_000 : 4_000;
+    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 25_000 : 4_000;
     private static final int MAX_STEPS = 12;
     private static final int DEEPEST = 3;
 

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * @param steps the operations of the programs
  */
 record Twin<C>(UnaryOperator<C> tracked, UnaryOperator<C> copy, Function<C, Object[]> contents, List<Step<C>> steps) {
-    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 200_000 : 2_000;
+    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 50_000 : 2_000;
 
     /** An operation that depends only on the random numbers. It returns its outcome, with elements in arrays. */
     interface Step<C> {

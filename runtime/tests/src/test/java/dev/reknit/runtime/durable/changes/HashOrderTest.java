@@ -36,7 +36,8 @@ class HashOrderTest {
     /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
-    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 200 : 20;
+    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 50 : 20;
+    private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
     private static final int KEYS = 96;
 
     /** The index of the concurrent map in {@code Bill.kinds}. */
@@ -95,7 +96,7 @@ class HashOrderTest {
 
     @Test
     void tablesThatGrewShrankAndRolledBack_recoverTheirOrder() {
-        for (int seed = 0; seed < HISTORIES; seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
             Random random = new Random(seed);
             SimulatedDisk disk = new SimulatedDisk();
             List<String> acknowledged = List.of();

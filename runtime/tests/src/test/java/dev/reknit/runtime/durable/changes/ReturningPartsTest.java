@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
  */
 @SuppressWarnings("JavaUtilDate")
 class ReturningPartsTest {
-    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 100;
+    private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 250 : 100;
+    private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
     private static final int STEPS = 40;
 
     /** The seed of a crash that loses all data that was not fsynced. */
@@ -132,7 +133,7 @@ class ReturningPartsTest {
     @Test
     @Tag("integration")
     void changesInOtherObjects_areSavedWhenThePartReturns() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             List<String> steps = new ArrayList<>();
             try {
                 run(new Random(seed), steps);

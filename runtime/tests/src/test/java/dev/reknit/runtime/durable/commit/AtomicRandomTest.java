@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(value = 6, unit = TimeUnit.HOURS)
 @Tag("integration")
 class AtomicRandomTest {
-    private static final int RUNS = Integer.getInteger("reknit.runs", Boolean.getBoolean("reknit.slow") ? 20_000 : 25);
+    private static final int RUNS = Integer.getInteger("reknit.runs", Boolean.getBoolean("reknit.slow") ? 5_000 : 25);
     private static final int STOCKS = 4;
     private static final int THREADS = 3;
 

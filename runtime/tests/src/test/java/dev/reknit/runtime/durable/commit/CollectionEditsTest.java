@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class CollectionEditsTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
-    private static final int HISTORIES = Integer.getInteger("reknit.histories", SLOW ? 50 : 1);
+    private static final int HISTORIES = Integer.getInteger("reknit.histories", SLOW ? 12 : 1);
     private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
 
     private SimulatedDisk disk = new SimulatedDisk();

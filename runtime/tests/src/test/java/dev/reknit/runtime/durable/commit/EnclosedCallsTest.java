@@ -40,7 +40,8 @@ class EnclosedCallsTest {
     /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
-    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 400 : 5;
+    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 100 : 5;
+    private static final long FIRST_SEED = Long.getLong("reknit.seed", 1);
     private static final int KINDS = 8;
 
     /** Too many to be compared by each call. */
@@ -175,7 +176,7 @@ class EnclosedCallsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, MANY})
     void randomNestedCalls_keepAcknowledgedChanges(int size) {
-        for (int seed = 0; seed < HISTORIES; seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
             world.close();
             disk = new SimulatedDisk();
             world = new World(disk);

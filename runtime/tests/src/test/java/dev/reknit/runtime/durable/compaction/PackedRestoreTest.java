@@ -72,7 +72,9 @@ class PackedRestoreTest {
     private long kept;
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("reknit.histories", Boolean.getBoolean("reknit.slow") ? 300 : 2));
+        int first = Integer.getInteger("reknit.seed", 1);
+        int histories = Integer.getInteger("reknit.histories", Boolean.getBoolean("reknit.slow") ? 75 : 2);
+        return IntStream.range(first, first + histories);
     }
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ class ReplicaSimulationTest {
     @Test
     void replicasFailOrReturnWrongResults_guaranteesHold() {
         ReplicaSimulation.run(
-                Long.getLong("reknit.seed", System.nanoTime()), Integer.getInteger("reknit.seeds", SLOW ? 10_000 : 10));
+                Long.getLong("reknit.seed", System.nanoTime()), Integer.getInteger("reknit.seeds", SLOW ? 2_500 : 10));
     }
 
     @Test

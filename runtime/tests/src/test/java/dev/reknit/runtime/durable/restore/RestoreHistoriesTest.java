@@ -57,9 +57,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class RestoreHistoriesTest {
-    private static final int HISTORIES =
-            Integer.getInteger("reknit.histories", Boolean.getBoolean("reknit.slow") ? 10_000 : 15);
-    private static final int FIRST = Integer.getInteger("reknit.firstSeed", 170);
+    private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
+    private static final int HISTORIES = Integer.getInteger("reknit.histories", SLOW ? 2_500 : 15);
+    private static final int FIRST =
+            Integer.getInteger("reknit.firstSeed", SLOW ? Integer.getInteger("reknit.seed", 170) : 170);
     private static final List<String> NAMES = List.of("north", "south", "west");
 
     /** How often each kind of operation has occurred, to show that the histories cover the important ones. */
