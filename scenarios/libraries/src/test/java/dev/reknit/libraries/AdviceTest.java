@@ -246,6 +246,7 @@ class AdviceTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void call_reportsEachUnsupportedValueWithItsAdvice(Way way) throws Exception {
         List<String> output = project(way, OF_CALLS, Case::wrong).runDespiteErrors("com.acme.Main");
 

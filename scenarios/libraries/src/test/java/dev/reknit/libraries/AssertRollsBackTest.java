@@ -2,6 +2,7 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -161,6 +162,7 @@ class AssertRollsBackTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void callsOfEachKind_passOnlyIfTheyAreRestored(Way way) throws Exception {
         Project project = new Project(way, folder).unverified().module(CHECK).module(true, PART, TALLY);
 

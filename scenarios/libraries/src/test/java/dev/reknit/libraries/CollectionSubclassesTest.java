@@ -3,6 +3,7 @@ package dev.reknit.libraries;
 import static dev.reknit.libraries.Models.EXACT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,6 +67,7 @@ class CollectionSubclassesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void fieldsOverridesAndKeysInCycles_matchATwin(Way way) throws Exception {
         DeclaringProgram program =
                 new DeclaringProgram(way, folder).build(Models.behindFacade("Subclasses"), List.of());
@@ -112,6 +114,7 @@ class CollectionSubclassesTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(2)
     void rollback_runsNoOverride_soThatAcknowledgedContentsStay(Way way) throws Exception {
         DeclaringProgram program = new DeclaringProgram(way, folder).build("""
                 @Checkpointed(recoverFinals = true) public class Till {

@@ -3,6 +3,7 @@ package dev.reknit.libraries;
 import static dev.reknit.libraries.Models.EXACT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
 import java.nio.file.Path;
 import java.util.List;
@@ -99,6 +100,7 @@ class EntityKeysTest {
 
     @ParameterizedTest
     @EnumSource
+    @SlowExcept(1)
     void tablesWithKeysThatChange_matchATwin(Way way) throws Exception {
         DeclaringProgram program = new DeclaringProgram(way, folder).build(Models.behindFacade("Stock"), List.of());
 

@@ -10,6 +10,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.jdbc.AtomicDataSource;
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.durable.Backups;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -69,6 +70,7 @@ class HangingCallsTest {
 
     @ParameterizedTest(name = "shared: {0}, {1} calls")
     @CsvSource({"false,1", "false,10", "true,1", "true,10"})
+    @SlowExcept({2, 4})
     void database_servesTheOtherObjects(boolean isShared, int calls) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         try (PostgresServer server = new PostgresServer();

@@ -2,6 +2,7 @@ package dev.reknit.libraries.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.threads.Application.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ class NewObjectsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLUGIN", "AGENT"})
+    @SlowExcept(1)
     void failedCall_leavesItsExceptionWholeAndNoIndexStale(Setup setup) throws Exception {
         check(setup, "Carried", "exceptions", STRICT);
     }
@@ -39,6 +41,7 @@ class NewObjectsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLUGIN", "AGENT"})
+    @SlowExcept(2)
     void argument_isRestoredOnlyIfItIsAPart(Setup setup) throws Exception {
         check(setup, "Arguments", "parts", STRICT);
     }
@@ -50,6 +53,7 @@ class NewObjectsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLUGIN", "AGENT"})
+    @SlowExcept(1)
     void transientFields_areRestoredUnlessTheyHoldServices(Setup setup) throws Exception {
         check(setup, "Transients", "tracked");
     }
@@ -61,6 +65,7 @@ class NewObjectsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLUGIN", "AGENT"})
+    @SlowExcept(2)
     void transientFields_ofValuesAndBesideOtherThreads_areRightOrAskedAbout(Setup setup) throws Exception {
         check(setup, "Unsaved", "tracked");
     }

@@ -103,7 +103,7 @@ class HashOrderTest {
             for (int life = 0; life < 3; life++) {
                 World world = new World(disk);
                 Club club = new Club();
-                assertThat(club.rolls).as("number %s", seed).isEqualTo(acknowledged);
+                assertThat(club.rolls).as("-Dreknit.seed=%s", seed).isEqualTo(acknowledged);
                 for (int steps = random.nextInt(8); steps >= 0; steps--) {
                     step(club, random);
                 }

@@ -184,7 +184,7 @@ class EnclosedCallsTest {
             History history = new History(shop, new Random(seed));
             history.play();
 
-            assertThat(afterCrash(size).all()).as("number %s", seed).isIn(history.allowed);
+            assertThat(afterCrash(size).all()).as("-Dreknit.seed=%s", seed).isIn(history.allowed);
             assertThat(world.events(CheckpointEvent.Damaged.class)).isEmpty();
         }
     }
