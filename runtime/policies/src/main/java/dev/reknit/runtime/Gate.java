@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.input.Inputs;
 import dev.reknit.runtime.internal.SetupException;
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.repeat.AttemptMark;
@@ -236,6 +237,16 @@ public final class Gate {
     /** Returns the position and limit of a buffer, which the wrapper passes after its tickets if an attempt fails. */
     public static long position(@Nullable Buffer buffer) {
         return buffer == null ? 0 : (long) buffer.position() << Integer.SIZE | buffer.limit();
+    }
+
+    /** Returns the offset in an input stream or reader, which the wrapper passes likewise; -1 if it needs none. */
+    public static long offset(PolicyChain callChain, @Nullable Object stream) {
+        return callChain.keepsPositions() ? Inputs.offsetOf(stream) : -1;
+    }
+
+    /** Returns the size that belongs to an {@link #offset}. */
+    public static long size(PolicyChain callChain, @Nullable Object stream) {
+        return callChain.keepsPositions() ? Inputs.sizeOf(stream) : -1;
     }
 
     /** Returns the policy chain for a receiver, which is null for a static method. */

@@ -102,7 +102,7 @@ public final class GuardedMethod implements Guarded {
         }
         // The first test keeps ReadOnce from being loaded for a method without parameters.
         this.hasRewindableParameter = method.getParameterCount() > 0
-                && ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsBuffers= */ true);
+                && ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsKept= */ true);
     }
 
     /**
@@ -329,10 +329,10 @@ public final class GuardedMethod implements Guarded {
     @Override
     public boolean needsRunForPositions() {
         return hasRewindableParameter
-                && ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsBuffers= */ !inWrapper);
+                && ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsKept= */ !inWrapper);
     }
 
-    /** Returns a variant for a wrapper that {@linkplain Gate#position keeps the positions} of buffers. */
+    /** Returns a variant for a wrapper that {@linkplain Gate#position keeps the positions} of buffers and streams. */
     GuardedMethod inWrapper() {
         return hasRewindableParameter
                 ? new GuardedMethod(lookup, method, annotationLookup, deferred, blocking, /* inWrapper= */ true)
@@ -508,8 +508,7 @@ public final class GuardedMethod implements Guarded {
                 .filter(each -> boxedParameter(each).isAssignableFrom(result))
                 .reduce((one, other) -> boxedParameter(one).isAssignableFrom(boxedParameter(other)) ? other : one)
                 .orElse(tests.get(0));
-        Invoker invoker = invoker(test);
-        return (self, tested) -> Boolean.TRUE.equals(invoker.invoke(self, new Object[] {tested}));
+        return OutcomePredicate.link(lookup, test);
     }
 
     private static Class<?> boxedParameter(Method test) {

@@ -57,22 +57,27 @@ final class OutcomePredicate {
                 Class<?> type = MethodType.methodType(each.getParameterTypes()[0])
                         .wrap()
                         .returnType();
-                MethodHandle handle = handle(lookup, each);
                 int at = 0;
                 while (at < found.size() && !found.get(at).type().isAssignableFrom(type)) {
                     at++;
                 }
-                found.add(at, new Overload(type, (self, outcome) -> (boolean) handle.invokeExact(self, outcome)));
+                found.add(at, new Overload(type, link(lookup, each)));
             }
         }
         return found;
+    }
+
+    /** Links a method with one parameter that returns a {@code boolean}. */
+    static ResultTest link(MethodHandles.Lookup lookup, Method predicate) {
+        MethodHandle handle = handle(lookup, predicate);
+        return (self, outcome) -> (boolean) handle.invokeExact(self, outcome);
     }
 
     private static MethodHandle handle(MethodHandles.Lookup lookup, Method method) {
         OpenPackages.share(method.getDeclaringClass());
         try {
             method.trySetAccessible();
-            MethodHandle handle = lookup.unreflect(method);
+            MethodHandle handle = lookup.unreflect(method).asFixedArity();
             return (Modifier.isStatic(method.getModifiers())
                             ? MethodHandles.dropArguments(handle, 0, Object.class)
                             : handle)

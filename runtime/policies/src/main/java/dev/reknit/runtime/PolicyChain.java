@@ -82,6 +82,8 @@ public final class PolicyChain {
     /** Whether every call takes the slow path. */
     private final boolean needsSlowPath;
 
+    private final boolean keepsPositions;
+
     /** Whether a call that succeeds at once needs no action. */
     private final boolean quiet;
 
@@ -158,6 +160,7 @@ public final class PolicyChain {
                 || deferred != null
                 || admissions.size() > slots
                 || (method != null && method.needsRunForPositions() && plan.callsAgain());
+        keepsPositions = !needsSlowPath && method != null && method.hasRewindableParameter() && plan.callsAgain();
         quiet = !needsSlowPath && admissions.isEmpty() && successes == null && firstAttempts == null;
         // The outermost slot also does the work of the variant, so that woven code needs no further calls.
         slot0 = needsSlowPath ? Admission.SLOW_PATH : withMarking(withCounting(slot(0, admissions)));
@@ -424,6 +427,11 @@ public final class PolicyChain {
     /** Returns whether every call needs a {@link Run}, for instance because the woven code has too few slots. */
     boolean needsSlowPath() {
         return needsSlowPath;
+    }
+
+    /** Returns whether the wrapper must record the positions of streams, because a further attempt may need them. */
+    boolean keepsPositions() {
+        return keepsPositions;
     }
 
     /** Returns whether a call that succeeds at once needs no action. */

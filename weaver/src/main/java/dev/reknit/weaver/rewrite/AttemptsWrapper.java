@@ -3,9 +3,7 @@ package dev.reknit.weaver.rewrite;
 import dev.reknit.runtime.Admission;
 import dev.reknit.weaver.select.MethodPlan;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
@@ -20,11 +18,11 @@ import net.bytebuddy.jar.asm.Type;
  * numbered <i>slot</i> in the policy chain, and gives each call a <i>ticket</i> of type long. The
  * generated code enters the admissions, calls the next tier ({@code inner}), and leaves them. Only a call that cannot
  * end on this path gets a {@code Run}, which decides on further attempts. The position of each buffer among the
- * arguments is kept in a long too, and passed after the tickets.
+ * arguments is kept in a long too, and that of each input stream or reader in two. They are passed after the tickets.
  */
 final class AttemptsWrapper {
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
-    private static final String CHAIN_AND_TICKETS = "L" + Names.WAY + ";[J";
+    private static final String CHAIN_AND_TICKETS = "L" +  + ";[J";
     private static final String FAILED = "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;"
             + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
     private static final String RETURNED = "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Object;"
@@ -37,14 +35,16 @@ final class AttemptsWrapper {
     /** Matches {@link java.nio.Buffer} and its subclasses, of which no other package can declare any. */
     private static final Pattern BUFFER = Pattern.compile("Ljava/nio/\\w*Buffer;");
 
+    private static final Pattern STREAM = Pattern.compile("Ljava/io/(InputStream|Reader);");
+
     private final Emitter emit;
     private final MethodVisitor code;
     private final String owner;
     private final Constant gate;
     /** The local variables that hold the ticket of each admission, outermost first. */
     private final int[] tickets;
-    /** The local variables that hold the positions of the buffers, by the index of their parameters. */
-    private final Map<Integer, Integer> positions = new LinkedHashMap<>();
+    /** The values that describe the positions of the arguments, in the order of the parameters. */
+    private final List<Kept> positions = new ArrayList<>();
     /** The local variable that holds the resolved policy chain. */
     private final int way;
 
@@ -57,6 +57,13 @@ final class AttemptsWrapper {
     /** The frame types of the locals that hold the policy chain and the admission tickets. */
     private final List<Object> chainAndTickets = new ArrayList<>();
 
+    /** A local variable that holds the result of a method of the gate for a parameter. */
+    private record Kept(int parameter, String reader, int local) {
+        boolean isOfBuffer() {
+            return reader.equals("position");
+        }
+    }
+
     private AttemptsWrapper(Emitter emit, String owner, Constant gate, MethodPlan method) {
         this.isSlotOptional = method.hasNoAdmissions();
         int slots = isSlotOptional ? 1 : method.slots();
@@ -67,7 +74,7 @@ final class AttemptsWrapper {
         this.gate = gate;
         this.tickets = new int[slots];
         this.way = emit.local(1);
-        chainAndTickets.add(Names.WAY);
+        chainAndTickets.add();
         for (int i = 0; i < slots; i++) {
             tickets[i] = emit.local(2);
             chainAndTickets.add(Opcodes.LONG);
@@ -75,10 +82,17 @@ final class AttemptsWrapper {
         Type[] parameters = method.method().parameters();
         for (int i = 0; i < parameters.length && !isSlotOptional; i++) {
             if (BUFFER.matcher(parameters[i].getDescriptor()).matches()) {
-                positions.put(i, emit.local(2));
-                chainAndTickets.add(Opcodes.LONG);
+                keep(i, "position");
+            } else if (STREAM.matcher(parameters[i].getDescriptor()).matches()) {
+                keep(i, "offset");
+                keep(i, "size");
             }
         }
+    }
+
+    private void keep(int parameter, String reader) {
+        positions.add(new Kept(parameter, reader, emit.local(2)));
+        chainAndTickets.add(Opcodes.LONG);
     }
 
     /** Generates the attempts tier of a blocking method. */
@@ -212,10 +226,27 @@ final class AttemptsWrapper {
             code.visitLdcInsn(Admission.NOT_ENTERED);
             code.visitVarInsn(Opcodes.LSTORE, ticket);
         }
-        for (Map.Entry<Integer, Integer> each : positions.entrySet()) {
-            emit.loadBoxedParameter(each.getKey());
-            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "position", "(Ljava/nio/Buffer;)J", false);
-            code.visitVarInsn(Opcodes.LSTORE, each.getValue());
+        for (Kept each : positions) {
+            if (each.isOfBuffer()) {
+                emit.loadBoxedParameter(each.parameter());
+                code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, each.reader(), "(Ljava/nio/Buffer;)J", false);
+            } else {
+                code.visitLdcInsn(-1L); // No position, until the policy chain is known.
+            }
+            code.visitVarInsn(Opcodes.LSTORE, each.local());
+        }
+    }
+
+    /** Records the positions of the streams. That may set their marks, so the policy chain decides whether to do it. */
+    private void keepStreamPositions() {
+        String descriptor = "(L" +  + ";Ljava/lang/Object;)J";
+        for (Kept each : positions) {
+            if (!each.isOfBuffer()) {
+                code.visitVarInsn(Opcodes.ALOAD, chain);
+                emit.loadBoxedParameter(each.parameter());
+                code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, each.reader(), descriptor, false);
+                code.visitVarInsn(Opcodes.LSTORE, each.local());
+            }
         }
     }
 
@@ -224,6 +255,7 @@ final class AttemptsWrapper {
         if (!isSlotOptional) {
             findChain(locals);
             code.visitVarInsn(Opcodes.ASTORE, way);
+            keepStreamPositions();
             enterSlots();
             return;
         }
@@ -238,7 +270,7 @@ final class AttemptsWrapper {
     }
 
     private void jumpWithoutChain(Label target) {
-        code.visitVarInsn(Opcodes.ALOAD, way);
+        code.visitVarInsn(Opcodes.ALOAD, chain);
         code.visitJumpInsn(Opcodes.IFNULL, target);
     }
 
@@ -279,13 +311,13 @@ final class AttemptsWrapper {
         emit.frame(locals);
         loadChain("chain");
         code.visitLabel(found);
-        emit.frame(locals, Names.WAY);
+        emit.frame(locals, );
     }
 
     private void loadChain(String name) {
         gate.load(code, owner);
         emit.loadSelf();
-        emit.callRuntime(Names.GATE, name, "(Ljava/lang/Object;)L" + Names.WAY + ";");
+        emit.callRuntime(Names.GATE, name, "(Ljava/lang/Object;)L" +  + ";");
     }
 
     /** Leaves the admissions, innermost first. Jumps to {@code slowPath} if a policy needs the slow path. */
@@ -324,24 +356,24 @@ final class AttemptsWrapper {
     }
 
     private void loadAdmission(int slot) {
-        code.visitVarInsn(Opcodes.ALOAD, way);
-        code.visitFieldInsn(Opcodes.GETFIELD, Names.WAY, "slot" + slot, "L" + Names.ADMISSION + ";");
+        code.visitVarInsn(Opcodes.ALOAD, chain);
+        code.visitFieldInsn(Opcodes.GETFIELD, , "slot" + slot, "L" + Names.ADMISSION + ";");
     }
 
     /** Loads the policy chain and an array of the tickets and positions. */
     private void loadChainAndTickets() {
-        code.visitVarInsn(Opcodes.ALOAD, way);
+        code.visitVarInsn(Opcodes.ALOAD, chain);
         if (isSlotOptional) {
             code.visitInsn(Opcodes.DUP);
             code.visitVarInsn(Opcodes.LLOAD, tickets[0]);
-            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "tickets", "(L" + Names.WAY + ";J)[J", false);
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "tickets", "(L" +  + ";J)[J", false);
             return;
         }
         List<Integer> locals = new ArrayList<>();
         for (int ticket : tickets) {
             locals.add(ticket);
         }
-        locals.addAll(positions.values());
+        positions.forEach(each -> locals.add(each.local()));
         Emitter.pushInt(code, locals.size());
         code.visitIntInsn(Opcodes.NEWARRAY, Opcodes.T_LONG);
         for (int i = 0; i < locals.size(); i++) {

@@ -36,21 +36,37 @@ public final class Inputs {
     public void recordPositions() {
         for (int i = 0; i < parameters.length; i++) {
             Object argument = arguments[i];
-            try {
-                if (argument != null && ReadOnce.isRewindable(parameters[i].getType())) {
-                    positions[i] = Position.of(argument);
-                }
-            } catch (IOException closedOrPipe) {
-                // The argument has no position, and the attempt encounters any real failure itself.
+            if (argument != null && ReadOnce.isRewindable(parameters[i].getType())) {
+                positions[i] = argument instanceof Buffer buffer
+                        ? new Position.InBuffer(buffer, buffer.position(), buffer.limit())
+                        : Position.of(argument, offsetOf(argument), sizeOf(argument));
             }
         }
     }
 
+    /** Returns the offset of an argument that is no buffer, and may set its mark; -1 if it cannot be rewound. */
+    public static long offsetOf(@Nullable Object argument) {
+        try {
+            return argument == null ? -1 : Position.offsetOf(argument);
+        } catch (IOException | RuntimeException closedOrPipe) {
+            return -1; // The attempt encounters any real failure itself.
+        }
+    }
+
+    /** Returns the size that belongs to {@link #offsetOf}; -1 if the argument cannot be rewound. */
+    public static long sizeOf(@Nullable Object argument) {
+        try {
+            return argument == null ? -1 : Position.sizeOf(argument);
+        } catch (IOException | RuntimeException closedOrPipe) {
+            return -1;
+        }
+    }
+
     /**
-     * Takes the positions of the buffers from a wrapper that has already made the first attempt.
+     * Takes the positions of the buffers and streams from a wrapper that has already made the first attempt.
      *
      * @param kept from the index {@code first} on, a value for each buffer parameter: the position in the upper half,
-     *     and the limit in the lower
+     *     and the limit in the lower. For each input stream or reader, its offset and its size
      */
     public void adoptPositions(long[] kept, int first) {
         for (int i = 0, next = first; i < parameters.length; i++) {
@@ -59,6 +75,10 @@ public final class Inputs {
                 if (arguments[i] instanceof Buffer buffer) {
                     positions[i] = new Position.InBuffer(buffer, (int) (both >>> Integer.SIZE), (int) both);
                 }
+            } else if (ReadOnce.isKeptStream(parameters[i].getType())) {
+                Object stream = arguments[i];
+                positions[i] = stream == null ? null : Position.of(stream, kept[next], kept[next + 1]);
+                next += 2;
             }
         }
     }

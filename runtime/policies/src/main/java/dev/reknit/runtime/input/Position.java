@@ -20,35 +20,68 @@ interface Position {
     /** Restores the position. Returns false if that is impossible, or cannot be verified. */
     boolean restore() throws IOException;
 
-    /** Records the position of an argument; returns null if it has none that can be restored. */
-    static @Nullable Position of(Object argument) throws IOException {
-        if (argument instanceof Buffer buffer) {
-            return new InBuffer(buffer, buffer.position(), buffer.limit());
-        }
-        if (argument instanceof SeekableByteChannel channel) {
-            return new InChannel(channel, channel.position(), channel.size());
-        }
-        if (argument instanceof RandomAccessFile file) {
-            return new InFile(file, file.getFilePointer(), file.length());
-        }
+    /**
+     * Returns the offset of an argument other than a buffer, and sets its mark if necessary. The offset of a file counts
+     * from its start, and any other from the end. Returns -1 if the argument has no position that can be restored.
+     */
+    static long offsetOf(Object argument) throws IOException {
         // A subclass may have further state, such as a digest.
         Class<?> type = argument.getClass();
-        if (type == FileInputStream.class) {
-            return of(((FileInputStream) argument).getChannel());
-        }
         if (type == ByteArrayInputStream.class) {
-            return new InBytes((ByteArrayInputStream) argument, ((ByteArrayInputStream) argument).available());
+            return ((ByteArrayInputStream) argument).available();
         }
         if (type == StringReader.class || type == CharArrayReader.class) {
-            Reader reader = (Reader) argument;
-            reader.mark(0);
-            return new InText(reader, InText.remainingAtMark(reader));
+            ((Reader) argument).mark(0);
+            return InText.remainingAtMark((Reader) argument);
+        }
+        SeekableByteChannel channel = channelOf(argument);
+        if (channel != null) {
+            return channel.position();
+        }
+        if (argument instanceof RandomAccessFile file) {
+            return file.getFilePointer();
         }
         if (argument instanceof InputStream stream && stream.markSupported()) {
             stream.mark(MAX_KEPT);
-            return new AtMark(stream, stream.available());
+            return stream.available();
         }
-        return null;
+        return -1;
+    }
+
+    /** Returns the size of a file or channel; 0 for any other argument. */
+    static long sizeOf(Object argument) throws IOException {
+        SeekableByteChannel channel = channelOf(argument);
+        if (channel != null) {
+            return channel.size();
+        }
+        return argument instanceof RandomAccessFile file ? file.length() : 0;
+    }
+
+    /** Returns the position that {@link #offsetOf} and {@link #sizeOf} have described; null if either is negative. */
+    static @Nullable Position of(Object argument, long offset, long size) {
+        if (offset < 0 || size < 0) {
+            return null;
+        }
+        SeekableByteChannel channel = channelOf(argument);
+        if (channel != null) {
+            return new InChannel(channel, offset, size);
+        }
+        if (argument instanceof RandomAccessFile file) {
+            return new InFile(file, offset, size);
+        }
+        if (argument instanceof Reader reader) {
+            return new InText(reader, offset);
+        }
+        return argument.getClass() == ByteArrayInputStream.class
+                ? new InBytes((ByteArrayInputStream) argument, (int) offset)
+                : new AtMark((InputStream) argument, (int) offset);
+    }
+
+    private static @Nullable SeekableByteChannel channelOf(Object argument) {
+        if (argument.getClass() == FileInputStream.class) {
+            return ((FileInputStream) argument).getChannel();
+        }
+        return argument instanceof SeekableByteChannel channel ? channel : null;
     }
 
     /** The position and limit of a buffer. */

@@ -128,10 +128,19 @@ public final class ReadOnce {
         return isAny(type, REWINDABLE);
     }
 
-    /** Returns whether the position of any parameter must be recorded before the first attempt. */
-    public static boolean isAnyRewindable(Class<?>[] types, boolean countsBuffers) {
+    /** Returns whether a woven wrapper keeps the offset and size of a parameter. */
+    static boolean isKeptStream(Class<?> type) {
+        return type == InputStream.class || type == Reader.class;
+    }
+
+    /**
+     * Returns whether the position of any parameter must be recorded before the first attempt.
+     *
+     * @param countsKept whether the buffers and streams count whose positions a woven wrapper keeps
+     */
+    public static boolean isAnyRewindable(Class<?>[] types, boolean countsKept) {
         for (Class<?> each : types) {
-            if (isRewindable(each) && (countsBuffers || !Buffer.class.isAssignableFrom(each))) {
+            if (isRewindable(each) && (countsKept || !(Buffer.class.isAssignableFrom(each) || isKeptStream(each)))) {
                 return true;
             }
         }

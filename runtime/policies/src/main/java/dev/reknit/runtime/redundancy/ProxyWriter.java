@@ -252,7 +252,7 @@ final class ProxyWriter {
 
         private boolean allowsDirectCall() {
             return !PooledMethod.isAsynchronous(method)
-                    && !ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsBuffers= */ true)
+                    && !ReadOnce.isAnyRewindable(method.getParameterTypes(), /* countsKept= */ true)
                     && Arrays.stream(method.getParameters()).noneMatch(each -> each.isAnnotationPresent(Key.class));
         }
 

@@ -3,6 +3,7 @@ package dev.reknit.runtime.retry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
 import dev.reknit.RateLimit;
 import dev.reknit.Retry;
@@ -10,16 +11,22 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.Reader;
+import java.io.StringReader;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -45,8 +52,50 @@ class ArgumentsTest {
     }
 
     @Retry
-    int send(ByteBuffer data, Iterator<String> rows, OutputStream to) {
+    int send(ByteBuffer data, Iterator<String> rows, OutputStream to, InputStream bytes, Reader text) {
         return data.remaining();
+    }
+
+    @Retry(jitter = 0)
+    CompletableFuture<String> mixed(
+            InputStream absent, Reader text, ByteBuffer data, InputStream bytes, List<CompletableFuture<String>> sent)
+            throws IOException {
+        String read = "" + (char) text.read() + (char) data.get() + (char) bytes.read();
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        sent.add(answer);
+        return answer.thenApply(status -> status + read);
+    }
+
+    @CircuitBreaker
+    int once(InputStream bytes) throws IOException {
+        return bytes.read();
+    }
+
+    @Test
+    @ReknitTest
+    void pendingAttemptFails_eachArgumentReturnsToItsOwnPosition() throws IOException {
+        Reader text = new StringReader("-a");
+        InputStream bytes = new ByteArrayInputStream(new byte[] {'-', '-', 'c', '-', '-'});
+        assertThat(text.skip(1) + bytes.skip(2)).isEqualTo(3);
+        List<CompletableFuture<String>> sent = new ArrayList<>();
+
+        CompletableFuture<String> call = mixed(null, text, ByteBuffer.wrap(new byte[] {'b'}), bytes, sent);
+        sent.get(0).completeExceptionally(new IOException("reset"));
+        sent.get(1).complete("sent ");
+
+        assertThat(call).isCompletedWithValue("sent abc");
+    }
+
+    @Test
+    @ReknitTest
+    void noPolicyCallsAgain_callersMarkStays() throws IOException {
+        InputStream bytes = new BufferedInputStream(new ByteArrayInputStream(new byte[] {1, 2}));
+        bytes.mark(2);
+
+        assertThat(List.of(once(bytes), once(bytes))).containsExactly(1, 2);
+
+        bytes.reset();
+        assertThat(bytes.read()).isOne();
     }
 
     @Test
@@ -120,9 +169,11 @@ class ArgumentsTest {
         ByteBuffer data = ByteBuffer.allocate(1);
         Iterator<String> rows = List.of("a").iterator();
         OutputStream to = OutputStream.nullOutputStream();
+        InputStream bytes = new BufferedInputStream(new ByteArrayInputStream(new byte[1]));
+        Reader text = new StringReader("a");
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < CALLS; i++) {
-            send(data, rows, to);
+            send(data, rows, to, bytes, text);
         }
         return threads.getCurrentThreadAllocatedBytes() - before;
     }
