@@ -35,8 +35,8 @@
         <module>extensions</module>
         <module>distribution</module>
         <!-- Not published, but Maven resolves them as test dependencies even when tests are skipped. -->
-        <module>scenarios/launcher</module>
-        <module>scenarios/postgres</module>
+        <module>scenarios/support/launcher</module>
+        <module>scenarios/support/postgres</module>
     </modules>
 
     <properties>
@@ -907,12 +907,12 @@
             <modules>
                 <module>gradle-plugin</module>
                 <module>gradle-plugin/marker</module>
-                <module>scenarios/builds</module>
-                <module>scenarios/spring-boot</module>
-                <module>scenarios/spring-boot-3</module>
-                <module>scenarios/microprofile-tck</module>
-                <module>scenarios/quarkus</module>
-                <module>scenarios/stress</module>
+                <module>scenarios/weaving/builds</module>
+                <module>scenarios/frameworks/spring-boot</module>
+                <module>scenarios/frameworks/spring-boot-3</module>
+                <module>scenarios/foreign/microprofile-tck</module>
+                <module>scenarios/frameworks/quarkus</module>
+                <module>scenarios/faults/stress</module>
             </modules>
             <!-- Lets .ci/slow distinguish the runs of one test, such as on two JDKs. -->
             <build>

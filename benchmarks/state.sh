@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the CPU time and allocation of the programs in scenarios/costs for one item, at two sizes: unwoven,
+# Prints the CPU time and allocation of the programs in scenarios/faults/costs for one item, at two sizes: unwoven,
 # checkpointed and durable. Takes about three minutes for this checkout, and as long for each release beside it.
 #   benchmarks/state.sh [COMMIT...]
 # REKNIT_BENCH_ROWS selects rows by a regular expression, such as 'SHOP|GAME CHECKPOINTED'.
@@ -8,8 +8,8 @@ cd "$(dirname "$0")/.."
 root=$PWD
 
 mvn -B -ntp -q package dependency:build-classpath -Prest -DskipTests -Dinvoker.skip \
-    -Dmdep.outputFile=target/test-classpath.txt -pl scenarios/costs -am >&2
-cd scenarios/costs
+    -Dmdep.outputFile=target/test-classpath.txt -pl scenarios/faults/costs -am >&2
+cd scenarios/faults/costs
 rm -rf target/costs
 
 # Takes the name of a release, and the folder of its checkout.

@@ -22,7 +22,7 @@
     <!-- These declare an execution of reknit-maven-plugin, because Maven cannot load an extension from the same build.
          In a project of your own, write <extensions>true</extensions> instead. -->
     <modules>
-        <!-- The others have no test in "mvn verify", so scenarios/integration lists them. -->
+        <!-- The others have no test in "mvn verify", so scenarios/support/integration lists them. -->
         <module>counter</module>
     </modules>
 </project>

@@ -13,24 +13,24 @@
     <description>Tests from the outside: ways of weaving, builds and frameworks, faults and load, foreign and released code. See README.md.</description>
 
     <modules>
-        <module>classes</module>
-        <module>by-maven-plugin</module>
-        <module>by-byte-buddy</module>
-        <module>by-agent</module>
-        <module>by-attach</module>
-        <module>by-ajc</module>
-        <module>by-aspectj-agent</module>
-        <module>combined</module>
-        <module>console</module>
-        <module>http-clients</module>
-        <module>languages</module>
-        <module>libraries</module>
-        <module>manual</module>
-        <module>maven</module>
-        <module>programs</module>
-        <module>releases</module>
-        <module>remote</module>
-        <module>house</module>
+        <module>weaving/suite</module>
+        <module>weaving/by-maven-plugin</module>
+        <module>weaving/by-byte-buddy</module>
+        <module>weaving/by-agent</module>
+        <module>weaving/by-attach</module>
+        <module>weaving/by-ajc</module>
+        <module>weaving/by-aspectj-agent</module>
+        <module>faults/combined</module>
+        <module>frameworks/console</module>
+        <module>frameworks/http-clients</module>
+        <module>weaving/languages</module>
+        <module>foreign/libraries</module>
+        <module>support/manual</module>
+        <module>weaving/maven</module>
+        <module>faults/recovery</module>
+        <module>foreign/stored-data</module>
+        <module>faults/clients</module>
+        <module>support/conventions</module>
     </modules>
 
     <properties>
@@ -41,8 +41,8 @@
         <byte-buddy-maven-plugin.version>1.18.7</byte-buddy-maven-plugin.version>
         <jclouds.version>2.7.0</jclouds.version>
         <s3proxy.version>3.0.0</s3proxy.version>
-        <scenarios.classes>${project.basedir}/../classes/target/classes</scenarios.classes>
-        <reknit.agent.jar>${project.basedir}/../../agent/target/reknit-agent.jar</reknit.agent.jar>
+        <scenarios.classes>${project.basedir}/../../weaving/suite/target/classes</scenarios.classes>
+        <reknit.agent.jar>${project.basedir}/../../../agent/target/reknit-agent.jar</reknit.agent.jar>
     </properties>
 
     <dependencyManagement>
@@ -109,7 +109,7 @@
                     <configuration>
                         <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
                         <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-                        <settingsFile>${project.basedir}/../maven/src/it/settings.xml</settingsFile>
+                        <settingsFile>${project.basedir}/../../weaving/maven/src/it/settings.xml</settingsFile>
                         <postBuildHookScript>verify</postBuildHookScript>
                         <parallelThreads>2</parallelThreads>
                         <streamLogs>false</streamLogs>
@@ -152,31 +152,31 @@
                 </property>
             </activation>
             <modules>
-                <module>integration</module>
+                <module>support/integration</module>
             </modules>
         </profile>
         <profile>
             <id>jars</id>
             <modules>
-                <module>integration</module>
+                <module>support/integration</module>
             </modules>
         </profile>
         <profile>
             <id>lint</id>
             <modules>
-                <module>integration</module>
+                <module>support/integration</module>
             </modules>
         </profile>
         <profile>
             <id>full</id>
             <modules>
-                <module>integration</module>
+                <module>support/integration</module>
             </modules>
         </profile>
         <profile>
             <id>rest</id>
             <modules>
-                <module>integration</module>
+                <module>support/integration</module>
             </modules>
         </profile>
         <profile>
@@ -185,8 +185,8 @@
                 <scenarios.long>none</scenarios.long>
             </properties>
             <modules>
-                <module>integration</module>
-                <module>http-clients-3</module>
+                <module>support/integration</module>
+                <module>frameworks/http-clients-3</module>
             </modules>
         </profile>
     </profiles>

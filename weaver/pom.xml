@@ -74,7 +74,7 @@
                         <reknit.fuzz.size>${reknit.fuzz.size}</reknit.fuzz.size>
                         <jqwik.tries.default>${reknit.twin.programs}</jqwik.tries.default>
                         <!-- Further folders and jars with class files to change; they may be missing. -->
-                        <reknit.fuzz.more>${project.basedir}/../scenarios/classes/target/classes</reknit.fuzz.more>
+                        <reknit.fuzz.more>${project.basedir}/../scenarios/weaving/suite/target/classes</reknit.fuzz.more>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

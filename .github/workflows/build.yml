@@ -85,9 +85,9 @@ jobs:
       - name: Install Reknit
         run: mvn -B -ntp install -Dquick
       - name: Test stores, backups, shipping and the command line
-        run: mvn -B -ntp -fae verify -pl scenarios/launcher,runtime/store,runtime/backup,runtime/shipping,cli
+        run: mvn -B -ntp -fae verify -pl scenarios/support/launcher,runtime/store,runtime/backup,runtime/shipping,cli
       - name: Test whole programs
-        run: mvn -B -ntp verify -Prest -pl scenarios/launcher,scenarios/platforms
+        run: mvn -B -ntp verify -Prest -pl scenarios/support/launcher,scenarios/frameworks/platforms
       - name: Run the demo
         run: ./demo
       - name: Keep the test reports

@@ -11,7 +11,7 @@
     <name>Reknit: asynchronous results</name>
     <description>Guards methods that return the types of Mutiny, RxJava, Vert.x and Lettuce, a Flow.Publisher or a Kotlin Flow.</description>
 
-    <!-- The tests are in scenarios/async. -->
+    <!-- The tests are in scenarios/frameworks/async. -->
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -11,7 +11,7 @@
     <name>Reknit: Kotlin coroutines</name>
     <description>Guards Kotlin's suspend functions.</description>
 
-    <!-- The tests are in scenarios/languages/kotlin. These versions are the oldest supported. -->
+    <!-- The tests are in scenarios/weaving/languages/kotlin. These versions are the oldest supported. -->
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

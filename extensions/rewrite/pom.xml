@@ -23,7 +23,7 @@
         </dependencies>
     </dependencyManagement>
 
-    <!-- OpenRewrite's build plugins bring these libraries. The tests are in scenarios/migration. -->
+    <!-- OpenRewrite's build plugins bring these libraries. The tests are in scenarios/frameworks/migration. -->
     <dependencies>
         <dependency>
             <groupId>org.openrewrite</groupId>

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The data behind the console's pages; scenarios/console tests the pages. */
+/** The data behind the console's pages; scenarios/frameworks/console tests the pages. */
 @Timeout(120)
 @Tag("integration")
 class ConsoleTest {

@@ -5,7 +5,9 @@ import dev.reknit.runtime.metrics.MeterType;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The gauges of reknit-workflow, on which this module does not depend. scenarios/alerts tests the real ones. */
+/**
+ * The gauges of reknit-workflow, on which this module does not depend. scenarios/frameworks/alerts tests the real ones.
+ */
 final class WorkflowGauges {
     private WorkflowGauges() {}
 

@@ -19,7 +19,7 @@ import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Demand and guards. The matrix of policies is in {@code scenarios/classes}, for each way of weaving. */
+/** Demand and guards. The matrix of policies is in {@code scenarios/weaving/suite}, for each way of weaving. */
 @ReknitTest
 class PublishersTest {
     private final Guard retried = Guard.of("retried", policy(Retry.class).with(Retry::jitter, 0));

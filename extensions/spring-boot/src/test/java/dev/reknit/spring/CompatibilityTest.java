@@ -48,7 +48,10 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The settings and defaults of other libraries. {@code scenarios/migration} compares them with the real ones. */
+/**
+ * The settings and defaults of other libraries. {@code scenarios/frameworks/migration} compares them with the real
+ * ones.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("integration")
 class CompatibilityTest {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Random calls, some nested, that end close to their deadline. The jcstress tests in {@code scenarios/stress} check the
- * same guarantees for each interleaving; this is their short form for every build.
+ * Random calls, some nested, that end close to their deadline. The jcstress tests in {@code scenarios/faults/stress}
+ * check the same guarantees for each interleaving; this is their short form for every build.
  */
 @Timeout(60)
 class WatchStressTest {

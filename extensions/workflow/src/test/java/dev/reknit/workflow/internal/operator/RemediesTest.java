@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The records have no payloads, as in an encrypted store without its key. scenarios/console runs the commands. */
+/**
+ * The records have no payloads, as in an encrypted store without its key. scenarios/frameworks/console runs the
+ * commands.
+ */
 class RemediesTest {
     private static final StoredRecord START = record(0, Kind.START);
     private static final StoredRecord FAILURE = record(1, Kind.FAILURE);

@@ -1,0 +1,192 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>dev.reknit</groupId>
+        <artifactId>reknit-scenarios</artifactId>
+        <version>${revision}</version>
+        <relativePath>../../pom.xml</relativePath>
+    </parent>
+
+    <artifactId>reknit-scenarios-by-aspectj-agent</artifactId>
+    <name>Reknit: scenarios, woven while they are loaded by AspectJ's agent</name>
+
+    <properties>
+        <smoke.phase>${verify.phase}</smoke.phase>
+        <!-- All tests here are integration tests: they repeat those of by-maven-plugin. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups>!smoke</integration.groups>
+    </properties>
+
+    <dependencies>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-scenarios-classes</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-scenarios-classes</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-aspectj</artifactId>
+        </dependency>
+        <!-- The agent. -->
+        <dependency>
+            <groupId>org.aspectj</groupId>
+            <artifactId>aspectjweaver</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <!-- Listens from before the first test on. -->
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <!-- Only for the build order; the application sees only the -javaagent flag. -->
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-agent</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <!-- Likewise, for its woven classes. -->
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-scenarios-by-maven-plugin</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <!-- The tests of the module beside, and what the application says to AspectJ. -->
+        <testSourceDirectory>${project.basedir}/../by-ajc/src/test/java</testSourceDirectory>
+        <testResources>
+            <testResource>
+                <directory>${project.basedir}/../by-ajc/src/test/resources</directory>
+            </testResource>
+            <testResource>
+                <directory>${project.basedir}/src/test/resources</directory>
+            </testResource>
+        </testResources>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>path-of-the-agent</id>
+                        <goals>
+                            <goal>properties</goal>
+                        </goals>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <argLine>"-javaagent:${org.aspectj:aspectjweaver:jar}" ${test.jvm.options} -Xshare:auto</argLine>
+                    <excludedGroups>own-weaver</excludedGroups>
+                    <excludes>
+                        <exclude>**/*$*</exclude>
+                        <exclude>${scenarios.long}</exclude>
+                    </excludes>
+                </configuration>
+                <executions>
+                    <execution>
+                        <id>newer-java</id>
+                        <phase>${slow.newer.java.phase}</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <jvm>${newer.java.home}/bin/java</jvm>
+                            <reportNameSuffix>newer-java</reportNameSuffix>
+                        </configuration>
+                    </execution>
+                    <!-- Both engines at once: a call is guarded by one of them. -->
+                    <execution>
+                        <id>reknit-agent-first</id>
+                        <phase>${slow.phase}</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <argLine>"-javaagent:${reknit.agent.jar}" "-javaagent:${org.aspectj:aspectjweaver:jar}" ${test.jvm.options} -Xshare:auto</argLine>
+                            <reportNameSuffix>reknit-agent-first</reportNameSuffix>
+                            <includes>
+                                <include>**/SubclassesTest.java</include>
+                                <include>**/HedgedTest.java</include>
+                                <include>**/InheritanceTest.java</include>
+                                <include>**/KindsTest.java</include>
+                                <include>**/LedgerTest.java</include>
+                                <include>**/MirroredTest.java</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>reknit-agent-last</id>
+                        <phase>${slow.phase}</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <argLine>"-javaagent:${org.aspectj:aspectjweaver:jar}" "-javaagent:${reknit.agent.jar}" ${test.jvm.options} -Xshare:auto</argLine>
+                            <reportNameSuffix>reknit-agent-last</reportNameSuffix>
+                            <includes>
+                                <include>**/SubclassesTest.java</include>
+                                <include>**/HedgedTest.java</include>
+                                <include>**/InheritanceTest.java</include>
+                                <include>**/KindsTest.java</include>
+                                <include>**/LedgerTest.java</include>
+                                <include>**/MirroredTest.java</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>woven-by-reknit-before</id>
+                        <phase>${slow.phase}</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <classesDirectory>${project.basedir}/../by-maven-plugin/target/classes</classesDirectory>
+                            <reportNameSuffix>woven-by-reknit-before</reportNameSuffix>
+                            <includes>
+                                <include>**/SubclassesTest.java</include>
+                                <include>**/HedgedTest.java</include>
+                                <include>**/InheritanceTest.java</include>
+                                <include>**/KindsTest.java</include>
+                                <include>**/LedgerTest.java</include>
+                                <include>**/MirroredTest.java</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+</project>
