@@ -22,7 +22,7 @@ import net.bytebuddy.jar.asm.Type;
  */
 final class AttemptsWrapper {
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
-    private static final String CHAIN_AND_TICKETS = "L" +  + ";[J";
+    private static final String CHAIN_AND_TICKETS = "L" + Names.POLICY_CHAIN + ";[J";
     private static final String FAILED = "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;"
             + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
     private static final String RETURNED = "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Object;"
@@ -46,7 +46,7 @@ final class AttemptsWrapper {
     /** The values that describe the positions of the arguments, in the order of the parameters. */
     private final List<Kept> positions = new ArrayList<>();
     /** The local variable that holds the resolved policy chain. */
-    private final int way;
+    private final int chain;
 
     /** Whether the only slot is entered just if the gate returns a policy chain, since no annotation needs it. */
     private final boolean isSlotOptional;
@@ -73,8 +73,8 @@ final class AttemptsWrapper {
         this.owner = owner;
         this.gate = gate;
         this.tickets = new int[slots];
-        this.way = emit.local(1);
-        chainAndTickets.add();
+        this.chain = emit.local(1);
+        chainAndTickets.add(Names.POLICY_CHAIN);
         for (int i = 0; i < slots; i++) {
             tickets[i] = emit.local(2);
             chainAndTickets.add(Opcodes.LONG);
@@ -221,7 +221,7 @@ final class AttemptsWrapper {
 
     private void initializeChainAndTickets() {
         code.visitInsn(Opcodes.ACONST_NULL);
-        code.visitVarInsn(Opcodes.ASTORE, way);
+        code.visitVarInsn(Opcodes.ASTORE, chain);
         for (int ticket : tickets) {
             code.visitLdcInsn(Admission.NOT_ENTERED);
             code.visitVarInsn(Opcodes.LSTORE, ticket);
@@ -239,7 +239,7 @@ final class AttemptsWrapper {
 
     /** Records the positions of the streams. That may set their marks, so the policy chain decides whether to do it. */
     private void keepStreamPositions() {
-        String descriptor = "(L" +  + ";Ljava/lang/Object;)J";
+        String descriptor = "(L" + Names.POLICY_CHAIN + ";Ljava/lang/Object;)J";
         for (Kept each : positions) {
             if (!each.isOfBuffer()) {
                 code.visitVarInsn(Opcodes.ALOAD, chain);
@@ -254,14 +254,14 @@ final class AttemptsWrapper {
     private void enterAdmissions(List<Object> locals) {
         if (!isSlotOptional) {
             findChain(locals);
-            code.visitVarInsn(Opcodes.ASTORE, way);
+            code.visitVarInsn(Opcodes.ASTORE, chain);
             keepStreamPositions();
             enterSlots();
             return;
         }
         Label skipped = new Label();
         loadChain("begin");
-        code.visitVarInsn(Opcodes.ASTORE, way);
+        code.visitVarInsn(Opcodes.ASTORE, chain);
         jumpWithoutChain(skipped);
         enterSlots();
         code.visitLabel(skipped);
@@ -311,13 +311,13 @@ final class AttemptsWrapper {
         emit.frame(locals);
         loadChain("chain");
         code.visitLabel(found);
-        emit.frame(locals, );
+        emit.frame(locals, Names.POLICY_CHAIN);
     }
 
     private void loadChain(String name) {
         gate.load(code, owner);
         emit.loadSelf();
-        emit.callRuntime(Names.GATE, name, "(Ljava/lang/Object;)L" +  + ";");
+        emit.callRuntime(Names.GATE, name, "(Ljava/lang/Object;)L" + Names.POLICY_CHAIN + ";");
     }
 
     /** Leaves the admissions, innermost first. Jumps to {@code slowPath} if a policy needs the slow path. */
@@ -357,7 +357,7 @@ final class AttemptsWrapper {
 
     private void loadAdmission(int slot) {
         code.visitVarInsn(Opcodes.ALOAD, chain);
-        code.visitFieldInsn(Opcodes.GETFIELD, , "slot" + slot, "L" + Names.ADMISSION + ";");
+        code.visitFieldInsn(Opcodes.GETFIELD, Names.POLICY_CHAIN, "slot" + slot, "L" + Names.ADMISSION + ";");
     }
 
     /** Loads the policy chain and an array of the tickets and positions. */
@@ -366,7 +366,7 @@ final class AttemptsWrapper {
         if (isSlotOptional) {
             code.visitInsn(Opcodes.DUP);
             code.visitVarInsn(Opcodes.LLOAD, tickets[0]);
-            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "tickets", "(L" +  + ";J)[J", false);
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "tickets", "(L" + Names.POLICY_CHAIN + ";J)[J", false);
             return;
         }
         List<Integer> locals = new ArrayList<>();

@@ -22,7 +22,7 @@ import net.bytebuddy.jar.asm.Type;
 final class Names {
     static final String GENERATED = Type.getDescriptor(Generated.class);
     static final String GATE = Type.getInternalName(Gate.class);
-    static final String WAY = Type.getInternalName(PolicyChain.class);
+    static final String POLICY_CHAIN = Type.getInternalName(PolicyChain.class);
     static final String ADMISSION = Type.getInternalName(Admission.class);
     static final String RUN = Type.getInternalName(Run.class);
     static final String CHECKPOINT_GATE = Type.getInternalName(CheckpointGate.class);
