@@ -14,7 +14,7 @@ import dev.reknit.cli.state.StateLine;
 import dev.reknit.console.Query;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.StoredStates;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;

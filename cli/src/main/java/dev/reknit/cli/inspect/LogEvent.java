@@ -3,7 +3,7 @@ package dev.reknit.cli.inspect;
 import dev.reknit.cli.state.State;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.compare.StateChanges;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.commands.Identities;
 import dev.reknit.runtime.journal.StoredArguments;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import java.lang.constant.MethodTypeDesc;

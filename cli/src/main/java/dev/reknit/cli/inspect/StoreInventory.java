@@ -10,7 +10,7 @@ import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.RecordReader;

@@ -3,7 +3,7 @@ package dev.reknit.cli.render;
 import dev.reknit.cli.inspect.LogEvent;
 import dev.reknit.cli.state.StateLine;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;

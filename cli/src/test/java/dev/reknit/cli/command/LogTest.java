@@ -8,7 +8,7 @@ import dev.reknit.cli.OrderBook;
 import dev.reknit.cli.Shelf;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;

@@ -3,7 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.FormerNames;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
-import dev.reknit.runtime.journal.InputHooks;
+import dev.reknit.runtime.journal.commands.InputHooks;
 import dev.reknit.runtime.state.ArgumentParts;
 import dev.reknit.runtime.state.ArrayLog;
 import dev.reknit.runtime.state.NewObjects;

@@ -14,7 +14,7 @@ import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.records.JournaledMethods;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;

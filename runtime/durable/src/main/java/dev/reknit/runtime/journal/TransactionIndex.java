@@ -1,7 +1,7 @@
 package dev.reknit.runtime.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.runtime.journal.TransactionRecord.Kind;
+import dev.reknit.runtime.journal.records.TransactionRecord.Kind;
 import dev.reknit.runtime.journal.records.TransactionRecord;
 import java.util.ArrayList;
 import java.util.HashMap;

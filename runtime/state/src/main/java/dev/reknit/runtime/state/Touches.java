@@ -8,7 +8,7 @@ import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.PartLayout.Role;
 import dev.reknit.runtime.state.codecs.SavedContents;
-import dev.reknit.runtime.state.touches.RetainedParts;
+import dev.reknit.runtime.state.RetainedParts;
 import dev.reknit.runtime.state.PartWalk.Depth;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -7,7 +7,7 @@ import dev.reknit.runtime.durable.format.LoggedCheckpoints;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.pack.PackLeases;
-import dev.reknit.runtime.encoding.ReflectiveWriteScan;
+import dev.reknit.runtime.encoding.write.ReflectiveWriteScan;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
 import dev.reknit.runtime.encoding.write.GraphEncoding;
 import dev.reknit.runtime.encoding.write.ObjectTable;

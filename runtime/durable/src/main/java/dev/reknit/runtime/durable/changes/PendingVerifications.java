@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.EncodingVerifier;
+import dev.reknit.runtime.encoding.write.EncodingVerifier;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.VerificationMode;
 import java.util.function.BiConsumer;

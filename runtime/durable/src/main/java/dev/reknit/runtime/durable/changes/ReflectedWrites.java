@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable.changes;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
-import dev.reknit.runtime.encoding.ReflectiveWriteScan;
+import dev.reknit.runtime.encoding.write.ReflectiveWriteScan;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;

@@ -6,7 +6,7 @@ import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.store.RecordWriter;
 import dev.reknit.runtime.store.Store;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.read.ReadDifferences;

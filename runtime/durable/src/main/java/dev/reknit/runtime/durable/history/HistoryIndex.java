@@ -11,7 +11,7 @@ import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.LoggedPart;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;

@@ -5,7 +5,7 @@ import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.TransactionIndex;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;

@@ -5,7 +5,7 @@ import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.encoding.types.Saveable;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.redundancy.StateTransfer;
 import java.util.Arrays;

@@ -18,7 +18,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Nanos;

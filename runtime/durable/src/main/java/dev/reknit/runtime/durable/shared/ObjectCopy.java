@@ -14,7 +14,7 @@ import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.LiveParts;

@@ -6,7 +6,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
 import java.util.function.Supplier;

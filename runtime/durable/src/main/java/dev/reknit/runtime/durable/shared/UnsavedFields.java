@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.durable.Outbox;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.read.ObjectLoader;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.internal.ClassCache;
 import java.lang.reflect.Field;

@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.encoding.types.ConstructorValues;
 import dev.reknit.runtime.encoding.types.Saveable;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.StateOwners;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateTypes;

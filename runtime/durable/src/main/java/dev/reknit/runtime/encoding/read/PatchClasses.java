@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.encoding.types.ClassTable;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;

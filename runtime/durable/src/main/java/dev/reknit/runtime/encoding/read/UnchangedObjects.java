@@ -1,12 +1,12 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.StateReader;
-import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
-import dev.reknit.runtime.encoding.stored.Scan;
+import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.ConstantSerializer;
@@ -16,7 +16,7 @@ import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
-import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.state.VerificationMode;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -116,7 +116,7 @@ final class UnchangedObjects {
             return constructed == saved;
         }
         try {
-            return constructed.equals(saved) && (saved instanceof String || Verification.isSame(constructed, saved));
+            return constructed.equals(saved) && (saved instanceof String || VerificationMode.isSame(constructed, saved));
         } catch (RuntimeException incomplete) {
             return false; // The saved object may still need its AfterRecovery method.
         }
@@ -222,7 +222,7 @@ final class UnchangedObjects {
         if (storedNames == null) {
             Set<String> names = new HashSet<>();
             StateReader text = new StateReader(loader);
-            Scan scan = new Scan(stored::stored, (type, in) -> {
+            ValueSkipper scan = new ValueSkipper(stored::stored, (type, in) -> {
                 if (!type.fields().isEmpty() && ConstantSerializer.isOf(type)) {
                     text.enter(in.bytes, in.at, in.end, /* slotOfObject= */ -1);
                     names.add(ConstantSerializer.qualify(type.name(), String.valueOf(text.boxed('L'))));

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.jdk.BuiltIns;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;

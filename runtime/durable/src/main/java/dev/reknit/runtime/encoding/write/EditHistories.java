@@ -1,6 +1,6 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.ReflectiveWriteScan;
+import dev.reknit.runtime.encoding.write.ReflectiveWriteScan;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.PieceTable;

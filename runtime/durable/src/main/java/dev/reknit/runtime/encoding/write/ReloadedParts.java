@@ -3,7 +3,7 @@ package dev.reknit.runtime.encoding.write;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.encoding.types.Saveable;
-import dev.reknit.runtime.encoding.AfterRecoveryStep;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.journal.commands;
 
 import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.LocaleDefaults;
+import dev.reknit.runtime.journal.records.LocaleDefaults;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.journal.LocaleDefaults;
+import dev.reknit.runtime.journal.records.LocaleDefaults;
 import dev.reknit.runtime.state.Digest;
 import java.util.SplittableRandom;
 import java.util.UUID;

@@ -8,7 +8,7 @@ import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordSource;
-import dev.reknit.runtime.journal.LocaleDefaults;
+import dev.reknit.runtime.journal.records.LocaleDefaults;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.journal.records;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.journal.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
