@@ -444,24 +444,24 @@ public final class StoredGraph {
         if (contents != Contents.ELEMENTS && contents != Contents.ENTRIES) {
             throw damaged("changes by key of a " + typeOf(slot).descriptor.name());
         }
-        List<byte[]> chunks = new ArrayList<>();
+        List<byte[]> encoded = new ArrayList<>();
         ByteOutput to = new ByteOutput();
         Runnable cut = () -> {
-            chunks.add(Arrays.copyOf(to.bytes(), to.length()));
+            encoded.add(Arrays.copyOf(to.bytes(), to.length()));
             to.cutTo(0);
         };
         to.cutAt(RecordOutput.LONG, cut);
         new KeyFold(this).write(slot, to);
         cut.run();
         edited.remove(slot); // The merged contents have no revision.
-        replaceRecord(slot, chunks);
+        replaceRecord(slot, encoded);
     }
 
     /** Makes the first chunk the object's record, and the others its further chunks. */
-    private void replaceRecord(int slot, List<byte[]> chunks) {
+    private void replaceRecord(int slot, List<byte[]> encoded) {
         supersede(slot);
-        slots.record(slot, slots.classes[slot], addPart(chunks.get(0)), 0, chunks.get(0).length);
-        for (byte[] each : chunks.subList(1, chunks.size())) {
+        slots.record(slot, slots.classes[slot], addPart(encoded.get(0)), 0, encoded.get(0).length);
+        for (byte[] each : encoded.subList(1, encoded.size())) {
             chunks.computeIfAbsent(slot, any -> new ArrayList<>())
                     .add(new Chunk(DescriptorTable.MORE, addPart(each), 0, each.length));
         }
