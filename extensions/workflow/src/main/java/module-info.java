@@ -8,7 +8,6 @@ module dev.reknit.workflow {
 
     exports dev.reknit.workflow;
     exports dev.reknit.workflow.testing;
-
     exports dev.reknit.workflow.internal;
     exports dev.reknit.workflow.internal.engine to
             dev.reknit.springboot;

@@ -74,7 +74,8 @@ class ClassPathEntryTest {
         URL nested =
                 URI.create("jar:file:/application.jar!/BOOT-INF/lib/x.jar!/").toURL();
         assertThat(ClassPathEntry.at(nested).read(NAME)).isNull();
-        assertThat(ClassPathEntry.at(folder.resolve("missing.jar").toUri().toURL()).read(NAME))
+        assertThat(ClassPathEntry.at(folder.resolve("missing.jar").toUri().toURL())
+                        .read(NAME))
                 .isNull();
         Path damaged = Files.writeString(folder.resolve("damaged.jar"), "no jar");
         assertThat(ClassPathEntry.at(damaged.toUri().toURL()).read(NAME)).isNull();

@@ -94,8 +94,8 @@ final class Session {
     }
 
     void verify(boolean withFallbacks) {
-        verification =
-                VerificationMode.enable(environment, withFallbacks ? VerificationMode.Level.ON : VerificationMode.Level.STRICT);
+        verification = VerificationMode.enable(
+                environment, withFallbacks ? VerificationMode.Level.ON : VerificationMode.Level.STRICT);
     }
 
     /**

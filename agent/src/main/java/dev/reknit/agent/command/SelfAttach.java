@@ -4,8 +4,8 @@ import dev.reknit.agent.Startup;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.MissingWeaving;
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.rules.RuleBook;
@@ -87,7 +87,8 @@ public final class SelfAttach implements Consumer<List<Path>> {
     private static boolean isUnwoven(WeaveResult weaveResult) {
         return !weaveResult.alreadyWoven()
                 && (weaveResult.classFile() != null
-                        || weaveResult.report().problems().stream().anyMatch(each -> each.severity() == Severity.ERROR));
+                        || weaveResult.report().problems().stream()
+                                .anyMatch(each -> each.severity() == Severity.ERROR));
     }
 
     private static void attach() throws IOException, InterruptedException {

@@ -1,9 +1,9 @@
 package dev.reknit.benchmarks.store;
 
 import com.esotericsoftware.kryo.io.Output;
-import dev.reknit.runtime.encoding.write.CallEncoding;
 import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.CallEncoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;

@@ -1,9 +1,9 @@
 package dev.reknit.benchmarks.store;
 
 import dev.reknit.runtime.encoding.read.GraphDecoding;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.write.GraphEncoding;
 import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.SnapshotOutput;

@@ -190,7 +190,8 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private void backUp(BackupRepository backups, StoreLocation place, @Nullable Retention retention) throws IOException {
+    private void backUp(BackupRepository backups, StoreLocation place, @Nullable Retention retention)
+            throws IOException {
         long begun = System.nanoTime();
         Backup backup;
         try (WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {

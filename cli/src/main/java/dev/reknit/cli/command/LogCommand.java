@@ -1,10 +1,10 @@
 package dev.reknit.cli.command;
 
 import dev.reknit.cli.exit.ExitCode;
-import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.LogReader;
 import dev.reknit.cli.inspect.LogSelection;
 import dev.reknit.cli.inspect.PointInTime;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.render.LogJson;
 import dev.reknit.cli.render.LogText;
 import dev.reknit.runtime.durable.pack.PackedObject;

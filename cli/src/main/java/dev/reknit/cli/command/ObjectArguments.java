@@ -83,7 +83,8 @@ final class ObjectArguments extends StoreArguments {
         for (String each : inventory.names()) {
             Identity first = new Identity(each, key);
             if (fits(first)) {
-                Iterator<StoredObject> rest = inventory.from(first)
+                Iterator<StoredObject> rest = inventory
+                        .from(first)
                         .takeWhile(next -> next.name().equals(each) && fits(next.identity()))
                         .iterator();
                 any |= rest.hasNext();
@@ -92,9 +93,10 @@ final class ObjectArguments extends StoreArguments {
         }
         if (!any) {
             String instead = instead(inventory);
-            throw new CannotException("There is no " + (inventory.damage() == null ? "" : "readable ") + "object " + name
-                    + (key == null ? "" : " " + Texts.quoted(key)) + " in this store. "
-                    + Objects.requireNonNullElse(inventory.damage(), instead));
+            throw new CannotException(
+                    "There is no " + (inventory.damage() == null ? "" : "readable ") + "object " + name
+                            + (key == null ? "" : " " + Texts.quoted(key)) + " in this store. "
+                            + Objects.requireNonNullElse(inventory.damage(), instead));
         }
     }
 

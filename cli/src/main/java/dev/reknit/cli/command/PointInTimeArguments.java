@@ -1,8 +1,8 @@
 package dev.reknit.cli.command;
 
-import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.ObjectState;
 import dev.reknit.cli.inspect.PointInTime;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.runtime.store.Store;
 import org.jspecify.annotations.Nullable;

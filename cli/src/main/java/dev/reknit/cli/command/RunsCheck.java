@@ -1,14 +1,14 @@
 package dev.reknit.cli.command;
 
-import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.SavedRuns;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.runtime.durable.check.CheckReport;
 import dev.reknit.runtime.encoding.read.CallDecoding;
 import dev.reknit.runtime.store.StoreView;
+import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.store.RunReader;
 import dev.reknit.workflow.internal.store.RunStore.Address;
-import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.values.Values;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

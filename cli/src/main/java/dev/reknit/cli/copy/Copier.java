@@ -8,8 +8,8 @@ import dev.reknit.cli.location.Scratch;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.render.WorkProgress;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.history.WholeObject;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
@@ -22,9 +22,9 @@ import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.SharedStoreLocator;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,11 @@ import org.jspecify.annotations.Nullable;
  * @param isMove whether the copy replaces the source, which must then be out of use
  */
 public record Copier(
-        StoreLocation source, StoreLocation target, @Nullable KeyProvider keys, boolean isMove, WorkProgress progress) {
+        StoreLocation source,
+        StoreLocation target,
+        @Nullable KeyProvider keys,
+        boolean isMove,
+        WorkProgress progress) {
     /**
      * A finished copy.
      *
@@ -156,7 +160,12 @@ public record Copier(
     private void checkHasOnly(Folder files, Identity object) {
         StoreInventory storeInventory = StoreInventory.of(StoreArguments.view(ForwardingFolder.borrow(files), keys));
         if (!storeInventory.packs().all().isEmpty()
-                || !storeInventory.all().limit(2).map(StoredObject::identity).toList().equals(List.of(object))) {
+                || !storeInventory
+                        .all()
+                        .limit(2)
+                        .map(StoredObject::identity)
+                        .toList()
+                        .equals(List.of(object))) {
             throw wholeStoreAsObject();
         }
     }

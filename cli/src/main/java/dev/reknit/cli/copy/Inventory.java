@@ -1,9 +1,9 @@
 package dev.reknit.cli.copy;
 
 import dev.reknit.runtime.durable.history.WholeObject;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

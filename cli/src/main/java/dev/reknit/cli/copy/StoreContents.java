@@ -2,8 +2,8 @@ package dev.reknit.cli.copy;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.inspect.Findings;
-import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.inspect.SavedRuns;
+import dev.reknit.cli.inspect.StoreInventory;
 import dev.reknit.cli.location.GivenKeys;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.location.StoreLocation;

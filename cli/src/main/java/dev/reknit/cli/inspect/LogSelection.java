@@ -1,7 +1,7 @@
 package dev.reknit.cli.inspect;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.DirectoryItem;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
@@ -31,7 +31,8 @@ public final class LogSelection {
      * @param from the start of the range; null for the oldest record
      * @param to the end of the range
      */
-    public LogSelection(StoreInventory inventory, Predicate<Identity> objects, @Nullable PointInTime from, PointInTime to) {
+    public LogSelection(
+            StoreInventory inventory, Predicate<Identity> objects, @Nullable PointInTime from, PointInTime to) {
         this.inventory = inventory;
         this.objects = objects;
         this.from = from;

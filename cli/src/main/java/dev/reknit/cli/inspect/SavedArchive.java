@@ -2,8 +2,8 @@ package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.state.State;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.StoredStates;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.workflow.internal.ArchiveReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,8 @@ final class SavedArchive extends ArchiveReader {
 
     @Override
     protected List<String> keys(String after, int limit) {
-        List<String> keys = inventory.after(new Identity(CELLS, after))
+        List<String> keys = inventory
+                .after(new Identity(CELLS, after))
                 .takeWhile(each -> each.identity().name().equals(CELLS))
                 .limit(limit)
                 .map(each -> Objects.requireNonNull(each.identity().key()))

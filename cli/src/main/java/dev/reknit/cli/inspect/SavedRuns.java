@@ -3,9 +3,9 @@ package dev.reknit.cli.inspect;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.state.State;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.StoredStates.StoredState;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.compare.StateNode;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.SharedFiles;
@@ -14,14 +14,14 @@ import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.ArchiveReader;
 import dev.reknit.workflow.internal.ArchivedRun;
-import dev.reknit.workflow.internal.operator.Operations;
-import dev.reknit.workflow.internal.store.RunReader;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.operator.RecordedValues;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.RunReader;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -93,7 +93,8 @@ public final class SavedRuns implements RunReader {
         this.keepsValues = keepsValues;
         this.sink = sink;
         holder = holder(place.pathIfAny());
-        List<Identity> shards = inventory.from(new Identity(SHARDS, null))
+        List<Identity> shards = inventory
+                .from(new Identity(SHARDS, null))
                 .takeWhile(each -> each.name().equals(SHARDS))
                 .map(StoredObject::identity)
                 .toList();

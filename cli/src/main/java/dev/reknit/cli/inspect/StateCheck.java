@@ -2,8 +2,8 @@ package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.exit.FailureText;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.StoredStates;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.store.StoreView;
 import java.util.ArrayList;
 import java.util.Iterator;

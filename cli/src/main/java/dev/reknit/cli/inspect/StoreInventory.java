@@ -1,17 +1,17 @@
 package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.pack.Packs;
-import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
-import dev.reknit.runtime.journal.records.TransactionRecord;
+import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;

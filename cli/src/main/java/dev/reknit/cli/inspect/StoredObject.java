@@ -2,8 +2,8 @@ package dev.reknit.cli.inspect;
 
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.text.Texts;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.compare.StateTree;
 import dev.reknit.runtime.journal.LoggedObject;

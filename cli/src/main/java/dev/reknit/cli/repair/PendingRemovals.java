@@ -1,10 +1,10 @@
 package dev.reknit.cli.repair;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.backup.LostObjects;
 import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;

@@ -56,7 +56,9 @@ final class AdvisedMethod {
         }
         AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         Method recorded =
-                annotationLookup.annotation(Workflow.class) != null || annotationLookup.annotation(Step.class) != null ? method : null;
+                annotationLookup.annotation(Workflow.class) != null || annotationLookup.annotation(Step.class) != null
+                        ? method
+                        : null;
         Optional<String> refusal = Refusals.reason(method);
         if (refusal.isPresent()) {
             throw new SetupException(Refusals.site(method) + " was not called: " + refusal.get(), null);

@@ -164,6 +164,7 @@ final class Refusals {
         boolean bodiless = isBodiless(method);
         AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         return Stream.concat(ON_CLASSES.stream(), Stream.of(Redundant.class, Journaled.class, Atomic.class))
-                .filter(each -> bodiless ? method.isAnnotationPresent(each) : annotationLookup.annotation(each) != null);
+                .filter(each ->
+                        bodiless ? method.isAnnotationPresent(each) : annotationLookup.annotation(each) != null);
     }
 }

@@ -11,8 +11,8 @@ import dev.reknit.jdbc.shared.CopyTransaction;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.shared.JdbcSharedStoreLocator;
 import dev.reknit.jdbc.shared.ObjectRows;
-import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.DatabaseNames;
+import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.store.Folder;
@@ -64,7 +64,8 @@ public final class JdbcFolderLocator implements FolderLocator {
             }
             return objects;
         } catch (IOException e) {
-            throw new StoreException("Cannot list the objects in " + DatabaseNames.of(url) + ": " + e.getMessage() + ".", e);
+            throw new StoreException(
+                    "Cannot list the objects in " + DatabaseNames.of(url) + ": " + e.getMessage() + ".", e);
         }
     }
 

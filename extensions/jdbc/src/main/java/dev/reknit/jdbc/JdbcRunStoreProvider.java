@@ -3,8 +3,8 @@ package dev.reknit.jdbc;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.shared.CopyTransaction;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
-import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.DatabaseNames;
+import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.jdbc.workflow.CopiedRuns;
@@ -95,7 +95,8 @@ public final class JdbcRunStoreProvider implements RunStoreProvider, RunStoreLoc
             UUID id = database.has(Table.RUN_STORE) ? find(database, JdbcFolderLocator.name(url)) : null;
             return id == null ? null : new PostgresRunStore(database, id, null, keys);
         } catch (IOException e) {
-            throw new StoreException("Cannot open the runs in " + DatabaseNames.of(url) + ": " + e.getMessage() + ".", e);
+            throw new StoreException(
+                    "Cannot open the runs in " + DatabaseNames.of(url) + ": " + e.getMessage() + ".", e);
         }
     }
 

@@ -134,7 +134,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
         return (annotationLookup.isGuarded() && !annotationLookup.isWoven())
                 || (!Modifier.isAbstract(method.getModifiers())
                         && OF_STATE.stream()
-                                .anyMatch(each ->
-                                        annotationLookup.mentions(each.getSimpleName()) && annotationLookup.annotation(each) != null));
+                                .anyMatch(each -> annotationLookup.mentions(each.getSimpleName())
+                                        && annotationLookup.annotation(each) != null));
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.workflow.internal.FailureCodec;
-import dev.reknit.workflow.internal.store.Hooks;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.store.Hooks;
 import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import feign.Feign;

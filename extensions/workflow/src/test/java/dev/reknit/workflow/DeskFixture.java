@@ -1,8 +1,8 @@
 package dev.reknit.workflow;
 
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.engine.Registration;
+import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.store.RunReader.Summary;
 import java.time.Duration;
 import java.time.Instant;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.event.Events;
 import dev.reknit.workflow.RunProgress.Activity;
-import dev.reknit.workflow.internal.operator.Operations;
-import dev.reknit.workflow.internal.store.RunReader;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.operator.Operations;
+import dev.reknit.workflow.internal.store.RunReader;
 import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.time.Duration;
 import java.util.List;

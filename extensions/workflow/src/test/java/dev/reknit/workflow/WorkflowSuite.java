@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import java.net.URL;

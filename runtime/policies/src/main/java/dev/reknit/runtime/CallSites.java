@@ -42,8 +42,8 @@ public final class CallSites {
     /** Returns the gate of a method whose class has neither a field nor a call site for it. */
     static Gate sharedGate(MethodHandles.Lookup owner, String method, String descriptor) {
         GuardTarget target = new GuardTarget.Named(owner, method, descriptor, /* isWrapper= */ false);
-        return (Gate)
-                constant(owner.lookupClass(), Gate.class, method + descriptor, () -> Gate.create(target, PolicyChain.SLOTS));
+        return (Gate) constant(
+                owner.lookupClass(), Gate.class, method + descriptor, () -> Gate.create(target, PolicyChain.SLOTS));
     }
 
     /** Returns whether this class has created a gate for a method with a name. */

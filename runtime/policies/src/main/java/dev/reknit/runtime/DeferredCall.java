@@ -13,9 +13,11 @@ record DeferredCall(
         DeferredResult<?> kind,
         @Nullable Object self,
         @Nullable Object[] arguments,
-        @Nullable Attempt body) implements DeferredResult.Call<Object> {
+        @Nullable Attempt body)
+        implements DeferredResult.Call<Object> {
     /** Returns a finished run whose value is the deferred result for the caller. */
-    static Run answered(PolicyChain chain, @Nullable Object self, @Nullable Object[] arguments, @Nullable Attempt body) {
+    static Run answered(
+            PolicyChain chain, @Nullable Object self, @Nullable Object[] arguments, @Nullable Attempt body) {
         DeferredResult<?> kind = chain.deferred();
         if (kind == null) {
             throw new IllegalArgumentException(chain.method().site() + " returns when its work is done");
@@ -60,12 +62,14 @@ record DeferredCall(
             result = body == null ? chain.method().body().invoke(self, arguments) : body.make();
         } catch (Throwable failure) {
             int timedFor = failure instanceof SlowPathSignal signal ? signal.timedFor : 0;
-            return requireNonNull(driver(direct, tickets, subscription, timedFor).failed(failure));
+            return requireNonNull(
+                    driver(direct, tickets, subscription, timedFor).failed(failure));
         }
         PendingCall pending = PendingCall.begin(direct, tickets, result, self, arguments, body, subscription);
         return pending != null
                 ? pending
-                : requireNonNull(driver(direct, tickets, subscription, /* timedFor= */ 0).follow(result));
+                : requireNonNull(
+                        driver(direct, tickets, subscription, /* timedFor= */ 0).follow(result));
     }
 
     private StageDriver driver(PolicyChain direct, long[] tickets, LazyCall<Object> subscription, int timedFor) {

@@ -50,7 +50,8 @@ final class DeferredResults {
         String result = method.getReturnType().getName();
         String artifact =
                 adapter != null || !mayHaveAdapter(method.getReturnType()) ? null : Services.adapterArtifact(result);
-        if (artifact != null && (owner == null || AnnotationLookup.of(method, owner).hasPolicies())) {
+        if (artifact != null
+                && (owner == null || AnnotationLookup.of(method, owner).hasPolicies())) {
             throw new IncompleteRuntimeException(
                     method.getDeclaringClass().getName() + "." + GuardedMethod.describe(method) + " returns " + result
                             + ", which cannot be guarded without its adapter. Add the dependency " + artifact,

@@ -31,7 +31,8 @@ public final class ExhaustedRetries {
     private static final int MAX_CAUSES = 16;
 
     /** The records, each at the {@link #index} of its failure. */
-    private static final AtomicReferenceArray<@Nullable ExhaustedRetries> RECORDS = new AtomicReferenceArray<>(TABLE_SIZE);
+    private static final AtomicReferenceArray<@Nullable ExhaustedRetries> RECORDS =
+            new AtomicReferenceArray<>(TABLE_SIZE);
 
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 

@@ -180,7 +180,8 @@ public final class GuardedField {
      */
     public @Nullable Probe probe(Probe written, Method method) {
         // The probe is not on the field, so the keys of the field's class apply too.
-        Probe ofField = fieldKeys.apply(written, /* onMethod= */ false, () -> AnnotationLookup.explicit(method, Probe.class));
+        Probe ofField =
+                fieldKeys.apply(written, /* onMethod= */ false, () -> AnnotationLookup.explicit(method, Probe.class));
         // The probe's method belongs either to the interface or to the field's class.
         Class<?> owner = method.getDeclaringClass().isAssignableFrom(field.getType()) ? field.getType() : site.owner();
         Overrides methodKeys = keysOf(Target.of(method, owner), method);

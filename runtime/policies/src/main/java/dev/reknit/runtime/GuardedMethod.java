@@ -125,7 +125,8 @@ public final class GuardedMethod implements Guarded {
             found = findRelocated(owner.getDeclaredMethods(), name, descriptor);
         }
         // A container registers the methods of its unwoven beans itself.
-        if (SourceProbe.IN_NATIVE_IMAGE && (found == null || AnnotationLookup.of(found).isWoven())) {
+        if (SourceProbe.IN_NATIVE_IMAGE
+                && (found == null || AnnotationLookup.of(found).isWoven())) {
             NativeImage.require(owner);
         }
         if (found == null) {
@@ -133,7 +134,8 @@ public final class GuardedMethod implements Guarded {
         }
         DeferredResult<?> deferred = DeferredResults.required(found, owner);
         AnnotationLookup annotationLookup = AnnotationLookup.of(found, owner, passed);
-        return new GuardedMethod(lookup, found, annotationLookup, deferred, /* blocking= */ false, /* inWrapper= */ false);
+        return new GuardedMethod(
+                lookup, found, annotationLookup, deferred, /* blocking= */ false, /* inWrapper= */ false);
     }
 
     /** Returns the name of the method that returns the values of a guarded method's annotations. */
@@ -260,7 +262,8 @@ public final class GuardedMethod implements Guarded {
      */
     GuardedMethod blocking() {
         return deferred == null && returnsLater()
-                ? new GuardedMethod(lookup, method, annotationLookup, /* deferred= */ null, /* blocking= */ true, inWrapper)
+                ? new GuardedMethod(
+                        lookup, method, annotationLookup, /* deferred= */ null, /* blocking= */ true, inWrapper)
                 : this;
     }
 

@@ -31,8 +31,8 @@ final class HttpOutcomes implements Classifier {
         for (Class<?> each : method.method().getParameterTypes()) {
             showsRequest |= showsMethod(each);
         }
-        boolean hasOnlyOurs =
-                method instanceof GuardedMethod woven && !woven.annotationLookup().mayHaveForeign();
+        boolean hasOnlyOurs = method instanceof GuardedMethod woven
+                && !woven.annotationLookup().mayHaveForeign();
         for (Annotation each : hasOnlyOurs ? new Annotation[0] : method.method().getAnnotations()) {
             if (!showsRequest && !each.annotationType().getName().startsWith("dev.reknit.")) {
                 showsRequest = RequestMethods.ofAnnotations(method.method()) != Idempotency.NO_REQUEST;

@@ -136,7 +136,9 @@ final class MetaAnnotations {
      * their meta-annotations generates a proxy class for each.
      */
     private static boolean mayCarry(Class<?> annotation) {
-        return annotation != Guards.class && !annotation.getName().startsWith("java.") && !AnnotationLookup.isOurs(annotation);
+        return annotation != Guards.class
+                && !annotation.getName().startsWith("java.")
+                && !AnnotationLookup.isOurs(annotation);
     }
 
     /** Returns a carried annotation with the values that its carrier sets. */

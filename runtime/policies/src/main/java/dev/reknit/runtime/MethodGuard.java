@@ -168,7 +168,8 @@ public final class MethodGuard {
                     gate, chain, returnsStage, /* tickets= */ null, failure, self, /* key= */ null, call);
         }
         return returnsStage && !Gate.succeededAlready(result)
-                ? SharedPath.returned(chain, /* staged= */ true, /* tickets= */ null, result, self, /* key= */ null, call)
+                ? SharedPath.returned(
+                        chain, /* staged= */ true, /* tickets= */ null, result, self, /* key= */ null, call)
                 : result;
     }
 

@@ -51,8 +51,9 @@ final class PendingPath {
     PendingPath(PolicyChain chain) {
         this.chain = chain;
         Guarded method = chain.method();
-        List<TicketTransfer> bySlot =
-                chain.needsSlowPath() || method.isIntercepted() ? null : chain.plan().transfers();
+        List<TicketTransfer> bySlot = chain.needsSlowPath() || method.isIntercepted()
+                ? null
+                : chain.plan().transfers();
         transfers = bySlot == null ? new TicketTransfer[0] : bySlot.toArray(new TicketTransfer[0]);
         admissions = chain.plan().admissions().toArray(new Admission[0]);
         IntSupplier permits = null;

@@ -499,7 +499,9 @@ public final class PolicyChain {
         if (slot < 0) {
             return Admission.QUIET; // The policy has no admission, so the call holds nothing of it.
         }
-        return needsSlowPath || tickets == null || slot >= tickets.length ? Admission.NOT_ENTERED : ownTicket(tickets[slot]);
+        return needsSlowPath || tickets == null || slot >= tickets.length
+                ? Admission.NOT_ENTERED
+                : ownTicket(tickets[slot]);
     }
 
     /** Returns the ticket that the policy itself issued, which {@link CountedAdmission} may have replaced. */

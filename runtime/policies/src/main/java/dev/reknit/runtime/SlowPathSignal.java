@@ -19,7 +19,8 @@ public final class SlowPathSignal extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** Indexed by the binary logarithm of the sampling weight. */
-    private static final SlowPathSignal[] TIMED = new SlowPathSignal[Integer.numberOfTrailingZeros(Sampling.MOST_CALLS) + 1];
+    private static final SlowPathSignal[] TIMED =
+            new SlowPathSignal[Integer.numberOfTrailingZeros(Sampling.MOST_CALLS) + 1];
 
     static {
         for (int i = 0; i < TIMED.length; i++) {

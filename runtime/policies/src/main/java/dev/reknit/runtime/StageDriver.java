@@ -110,7 +110,9 @@ final class StageDriver {
     CompletableFuture<Object> failed(Throwable failure) {
         drive(layers.firstFailed(failure));
         // All threads share a SlowPathSignal, and would contend for its lock to read its cause.
-        if (!(failure instanceof SlowPathSignal) && run.stages().adapter() == null && Interrupts.isReportedBy(failure)) {
+        if (!(failure instanceof SlowPathSignal)
+                && run.stages().adapter() == null
+                && Interrupts.isReportedBy(failure)) {
             // Restores the interrupt status, since the caller gets a stage and cannot catch the exception.
             Thread.currentThread().interrupt();
         }

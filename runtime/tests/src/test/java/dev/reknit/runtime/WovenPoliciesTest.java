@@ -147,7 +147,8 @@ class WovenPoliciesTest {
     void methodsWithTheSameHash_keepTheirOwnValues() throws Exception {
         assertThat(GuardedMethod.valuesName("sendAa", "()V")).isEqualTo(GuardedMethod.valuesName("sendBB", "()V"));
         for (Method each : woven(Colliding.class)) {
-            assertThat(AnnotationLookup.of(each, Colliding.class, passedFor(each)).annotation(Retry.class))
+            assertThat(AnnotationLookup.of(each, Colliding.class, passedFor(each))
+                            .annotation(Retry.class))
                     .isEqualTo(each.getAnnotation(Retry.class));
         }
     }

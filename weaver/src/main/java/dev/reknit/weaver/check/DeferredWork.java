@@ -2,8 +2,8 @@ package dev.reknit.weaver.check;
 
 import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.FutureInterface;
-import dev.reknit.runtime.UnfinishedResults;
 import dev.reknit.runtime.Services;
+import dev.reknit.runtime.UnfinishedResults;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -66,7 +66,8 @@ public final class DeferredWork {
         Type result = method.result();
         return returnsObjectOtherThanStage(method)
                 && !isCommonJdkType(result.getInternalName())
-                && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), UnfinishedResults.TASKS));
+                && (isGuarded(method, index)
+                        || new Types(index).isAny(result.getInternalName(), UnfinishedResults.TASKS));
     }
 
     /** Whether the method returns a task that starts only when it is subscribed to or run, unlike a future. */

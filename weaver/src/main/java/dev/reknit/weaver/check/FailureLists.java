@@ -122,7 +122,10 @@ public final class FailureLists {
      * as a failure.
      */
     public void checkTimeouts() {
-        if (values().isWritten(on) && annotationUse.hasPolicy(TIMEOUT) && !coversTimeout(on) && !coversTimeout(except)) {
+        if (values().isWritten(on)
+                && annotationUse.hasPolicy(TIMEOUT)
+                && !coversTimeout(on)
+                && !coversTimeout(except)) {
             problems.warning(
                     annotationUse.declaration(),
                     on,
@@ -135,8 +138,8 @@ public final class FailureLists {
     private boolean coversTimeout(String list) {
         return values().types(list).stream()
                 .map(Type::getInternalName)
-                .anyMatch(each ->
-                        each.endsWith("/TimeoutException") || annotationUse.types().overlap(each, TIMED_OUT));
+                .anyMatch(each -> each.endsWith("/TimeoutException")
+                        || annotationUse.types().overlap(each, TIMED_OUT));
     }
 
     private boolean isAllCovered(List<Type> types, List<Type> by) {

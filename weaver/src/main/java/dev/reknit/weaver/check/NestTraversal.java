@@ -111,7 +111,8 @@ public final class NestTraversal {
     }
 
     private void visitField(Use use) {
-        FieldModel field = annotationUse.index()
+        FieldModel field = annotationUse
+                .index()
                 .find(use.owner())
                 .flatMap(each -> each.field(use.name()))
                 .orElse(null);
@@ -149,7 +150,8 @@ public final class NestTraversal {
     }
 
     private boolean isOfAnotherDurable(Use use) {
-        return annotationUse.index()
+        return annotationUse
+                .index()
                 .find(use.owner())
                 .filter(each -> !each.isInterface() && !isOwn(each))
                 .flatMap(each -> annotationUse.index().annotation(each, CHECKPOINTED))

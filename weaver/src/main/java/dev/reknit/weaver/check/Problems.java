@@ -31,7 +31,8 @@ public final class Problems {
     }
 
     /** Adds an error about an attribute's value, given in its class file representation. */
-    public void error(AnnotationUse at, String attribute, @Nullable Object found, @Nullable String allowed, String message) {
+    public void error(
+            AnnotationUse at, String attribute, @Nullable Object found, @Nullable String allowed, String message) {
         add(Problem.Severity.ERROR, null, at, attribute, found == null ? null : Display.value(found), allowed, message);
     }
 

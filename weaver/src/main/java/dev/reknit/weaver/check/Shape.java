@@ -25,7 +25,8 @@ public final class Shape {
      * Checks another annotation that the subject relies on. Error messages put {@code prefix} before the attribute
      * names.
      */
-    public static boolean fits(AnnotationUse annotationUse, AnnotationValues annotation, String prefix, Problems problems) {
+    public static boolean fits(
+            AnnotationUse annotationUse, AnnotationValues annotation, String prefix, Problems problems) {
         boolean fits = true;
         for (Method each : annotation.type().getDeclaredMethods()) {
             Object value = annotation.written().values().get(each.getName());

@@ -24,7 +24,8 @@ final class ErasedTypeView extends ClassVisitor {
     /** The class file without signatures, nested classes and code: enough to describe the class. */
     static byte[] outline(byte[] classFile) {
         ClassWriter writer = new ClassWriter(0);
-        OpenedClassReader.of(classFile).accept(new ErasedTypeView(writer), ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
+        OpenedClassReader.of(classFile)
+                .accept(new ErasedTypeView(writer), ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
         return writer.toByteArray();
     }
 

@@ -232,8 +232,8 @@ public final class ClassModelReader extends ClassVisitor {
                 callerLookups));
         // From the inside out, the visitors find the one call to which the method only delegates, the inputs that a
         // journal cannot record, and the lookups of the caller.
-        MethodVisitor code =
-                new CallerInspections(callerLookups, new Unrecorded(unrecordedInputs, new DelegationDetector(delegatedCalls)));
+        MethodVisitor code = new CallerInspections(
+                callerLookups, new Unrecorded(unrecordedInputs, new DelegationDetector(delegatedCalls)));
         // Effects lists the instructions that may mutate an object. ParameterOnStack tells whether the value that a
         // field is about to get is a parameter.
         ParameterOnStack parameterOnStack = new ParameterOnStack(descriptor, new Effects(effects, owner, code));
@@ -274,7 +274,8 @@ public final class ClassModelReader extends ClassVisitor {
             @Override
             public void visitFieldInsn(int opcode, String of, String field, String type) {
                 if ((opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) && of.equals(owner)) {
-                    writes.add(new MethodModel.FieldWrite(field, opcode == Opcodes.PUTSTATIC, parameterOnStack.isGiven()));
+                    writes.add(
+                            new MethodModel.FieldWrite(field, opcode == Opcodes.PUTSTATIC, parameterOnStack.isGiven()));
                 }
                 super.visitFieldInsn(opcode, of, field, type);
             }

@@ -259,8 +259,8 @@ final class ComposedAnnotations {
         List<Attribute> attributes = new ArrayList<>();
         try {
             String name = nameOf(descriptor).replace('/', '.');
-            for (Method each :
-                    Class.forName(name, false, ComposedAnnotations.class.getClassLoader()).getDeclaredMethods()) {
+            for (Method each : Class.forName(name, false, ComposedAnnotations.class.getClassLoader())
+                    .getDeclaredMethods()) {
                 attributes.add(
                         new Attribute(each.getName(), Type.getDescriptor(each.getReturnType()), null, List.of()));
             }

@@ -118,7 +118,9 @@ public final class Declarations {
      */
     public Map<String, String> unprefixed(Found found) {
         String by = found.by();
-        return by == null ? Map.of() : index.composedAnnotations().unprefixed("L" + by.replace('.', '/') + ";", new HashSet<>());
+        return by == null
+                ? Map.of()
+                : index.composedAnnotations().unprefixed("L" + by.replace('.', '/') + ";", new HashSet<>());
     }
 
     /** Finds an annotation on the nearest overridden method that has it. */

@@ -366,7 +366,8 @@ final class AttemptsWrapper {
         if (isSlotOptional) {
             code.visitInsn(Opcodes.DUP);
             code.visitVarInsn(Opcodes.LLOAD, tickets[0]);
-            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "tickets", "(L" + Names.POLICY_CHAIN + ";J)[J", false);
+            code.visitMethodInsn(
+                    Opcodes.INVOKESTATIC, Names.GATE, "tickets", "(L" + Names.POLICY_CHAIN + ";J)[J", false);
             return;
         }
         List<Integer> locals = new ArrayList<>();

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.rules;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;

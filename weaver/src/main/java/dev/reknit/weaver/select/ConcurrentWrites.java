@@ -1,10 +1,10 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.HarmlessCalls;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.ClassIndex;
@@ -101,7 +101,8 @@ final class ConcurrentWrites {
         checkPlainMethods(method, annotationUse, /* withLock= */ true, problems);
     }
 
-    private void checkPlainMethods(MethodModel method, AnnotationUse annotationUse, boolean withLock, Problems problems) {
+    private void checkPlainMethods(
+            MethodModel method, AnnotationUse annotationUse, boolean withLock, Problems problems) {
         if (method.isStatic() || plan.durable() != null || !isForThreads(type)) {
             return;
         }

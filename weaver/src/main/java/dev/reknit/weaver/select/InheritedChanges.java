@@ -31,7 +31,8 @@ final class InheritedChanges {
         return find(
                 type,
                 index,
-                (owner, method) -> index.annotation(owner, annotation).isEmpty() && MutationAnalysis.maybeMadeBy(owner, method));
+                (owner, method) ->
+                        index.annotation(owner, annotation).isEmpty() && MutationAnalysis.maybeMadeBy(owner, method));
     }
 
     /** Returns the inherited methods to which a call policy does not apply. */

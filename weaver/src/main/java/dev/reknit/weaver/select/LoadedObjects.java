@@ -1,8 +1,8 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;

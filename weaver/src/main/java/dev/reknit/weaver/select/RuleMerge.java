@@ -1,8 +1,8 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.InUnit;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;

@@ -8,10 +8,10 @@ import dev.reknit.OwnsState;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.policy.ReadOnceTypes;
 import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.check.replay.JournalChoice;
@@ -244,7 +244,8 @@ public final class Selection {
     private void checkOwnership() {
         AnnotationModel declared = type.annotation(OwnsStateCheck.ANNOTATION).orElse(null);
         if (declared != null) {
-            AnnotationUse annotationUse = new AnnotationUse(type, null, null, new AnnotationValues(OwnsState.class, declared), index);
+            AnnotationUse annotationUse =
+                    new AnnotationUse(type, null, null, new AnnotationValues(OwnsState.class, declared), index);
             Problems found = new Problems();
             Checks.check(annotationUse, found);
             if (methods.stream()

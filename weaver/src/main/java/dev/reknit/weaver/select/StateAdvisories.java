@@ -1,9 +1,9 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.check.state.MisusedMembers;
 import dev.reknit.weaver.check.state.State;

@@ -2,13 +2,13 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.client.HttpMessages;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Hierarchy.Located;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.check.state.AtomicCheck;
@@ -44,7 +44,8 @@ final class StateGaps {
         this.classPlan = classPlan;
         this.methodPlan = methodPlan;
         this.statePolicy = statePolicy;
-        this.annotationUse = new AnnotationUse(classPlan.type(), methodPlan.method(), null, statePolicy.values(), index);
+        this.annotationUse =
+                new AnnotationUse(classPlan.type(), methodPlan.method(), null, statePolicy.values(), index);
         this.writes = writes;
     }
 
@@ -204,7 +205,8 @@ final class StateGaps {
 
     /** Returns whether a classifier overrides {@code classifyResult} in a way that may apply to the result type. */
     private boolean classifierInspects(Type classifier, String result) {
-        List<Located> found = annotationUse.index()
+        List<Located> found = annotationUse
+                .index()
                 .find(classifier.getInternalName())
                 .map(each -> new Hierarchy(each, annotationUse.index()).methods("classifyResult"))
                 .orElse(List.of());
@@ -280,7 +282,8 @@ final class StateGaps {
     private String describeGap(MethodModel alternate) {
         String name = alternate.display();
         String annotation = statePolicy.values().name();
-        if (annotationUse.index()
+        if (annotationUse
+                .index()
                 .annotation(classPlan.type(), "Ldev/reknit/Replicated;")
                 .isPresent()) {
             return "does not cover the alternate " + name

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.ClassIndex;
 import java.util.ArrayList;
@@ -45,7 +45,8 @@ public final class StateRefusals {
             Applied state = method.statePolicy();
             List<Problem> errors = new ArrayList<>();
             if (state != null) {
-                AnnotationUse annotationUse = new AnnotationUse(plan.type(), method.method(), null, state.values(), index);
+                AnnotationUse annotationUse =
+                        new AnnotationUse(plan.type(), method.method(), null, state.values(), index);
                 Problems found = new Problems();
                 threads.checkLockingWriters(method.method(), annotationUse, found);
                 new LoadedObjects(annotationUse, writes, subtypes).check(method, found);

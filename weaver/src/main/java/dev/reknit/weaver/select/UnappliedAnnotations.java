@@ -2,9 +2,9 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -51,7 +51,9 @@ final class UnappliedAnnotations {
         }
         Problems found = new Problems();
         found.warning(
-                WeaveCode.ANNOTATION_NOT_APPLIED, new AnnotationUse(type, null, null, policy, index), SKIPPED_AS_GENERATED);
+                WeaveCode.ANNOTATION_NOT_APPLIED,
+                new AnnotationUse(type, null, null, policy, index),
+                SKIPPED_AS_GENERATED);
         return found.all();
     }
 

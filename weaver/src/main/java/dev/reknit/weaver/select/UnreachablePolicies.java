@@ -1,9 +1,9 @@
 package dev.reknit.weaver.select;
 
 import dev.reknit.runtime.config.UnreachedDurations;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.policy.PolicyValues;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;

@@ -2,9 +2,9 @@ package dev.reknit.weaver.select;
 
 import dev.reknit.Key;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;

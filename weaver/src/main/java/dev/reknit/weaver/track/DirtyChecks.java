@@ -207,7 +207,8 @@ final class DirtyChecks extends Operands {
         }
         getAndKeep(owner, name, descriptor);
         if (notifiesAlways) {
-            callGenerated(declaring, owner, Names.MET, "Ljava/lang/Object;"); // Tests the mark, and calls the change tracker.
+            callGenerated(
+                    declaring, owner, Names.MET, "Ljava/lang/Object;"); // Tests the mark, and calls the change tracker.
         } else {
             String reading = "(" + Names.MARKED_DESCRIPTOR + "Ljava/lang/Object;)V";
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.KEEPER, "reading", reading, false);

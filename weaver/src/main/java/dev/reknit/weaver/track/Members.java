@@ -295,7 +295,8 @@ final class Members {
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitLdcInsn(tracked.level());
         loadStamp(code);
-        code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "endEntry", "(" + Names.TRACKED_DESCRIPTOR + "IJ)V", false);
+        code.visitMethodInsn(
+                Opcodes.INVOKEVIRTUAL, Names.LOG, "endEntry", "(" + Names.TRACKED_DESCRIPTOR + "IJ)V", false);
         code.visitLabel(saved);
         code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
         code.visitVarInsn(Opcodes.ALOAD, 0);

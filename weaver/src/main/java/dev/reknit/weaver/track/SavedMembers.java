@@ -2,8 +2,8 @@ package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.WeavingFormat;
 import dev.reknit.runtime.state.fields.PackageRule;
-import dev.reknit.weaver.check.state.InputDerivedFields;
 import dev.reknit.weaver.check.state.Initializer;
+import dev.reknit.weaver.check.state.InputDerivedFields;
 import dev.reknit.weaver.check.state.TransientInitializers;
 import dev.reknit.weaver.check.state.TransientInitializers.SavedInitializers;
 import dev.reknit.weaver.check.state.UnwovenClasses;

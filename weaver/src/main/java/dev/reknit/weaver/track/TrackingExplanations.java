@@ -40,7 +40,8 @@ final class TrackingExplanations {
 
     /** Describes the state fields of a class; empty if it is neither tracked nor has a checkpointed method. */
     List<StateField> of(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
-        RollbackExplanation account = new RollbackExplanation(index, name -> willLogChanges(name, type.name()), checkpointed);
+        RollbackExplanation account =
+                new RollbackExplanation(index, name -> willLogChanges(name, type.name()), checkpointed);
         TrackedClass tracked = nest == null ? null : nest.find(type.name());
         if (tracked != null) {
             return account.ofTracked(

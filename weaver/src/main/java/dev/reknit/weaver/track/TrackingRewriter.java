@@ -218,7 +218,8 @@ public final class TrackingRewriter extends ClassVisitor {
     }
 
     /** Puts the barriers of a constructor into its only body. {@code found} is null if it needs none. */
-    private MethodVisitor asConstructor(MethodVisitor next, int access, String descriptor, BarrierScan.@Nullable Found found) {
+    private MethodVisitor asConstructor(
+            MethodVisitor next, int access, String descriptor, BarrierScan.@Nullable Found found) {
         MethodVisitor code = next;
         if (found != null) {
             Barriers.Body body = new Barriers.Body(

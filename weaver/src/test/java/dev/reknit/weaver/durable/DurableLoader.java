@@ -1,7 +1,7 @@
 package dev.reknit.weaver.durable;
 
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.track.Survey;

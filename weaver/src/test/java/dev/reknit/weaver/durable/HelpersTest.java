@@ -2,8 +2,8 @@ package dev.reknit.weaver.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.RawClassFile;

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.fuzz;
 
 import dev.reknit.weaver.LoaderRewriter;
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.rules.RuleBook;
 import dev.reknit.weaver.rules.RuleFile;

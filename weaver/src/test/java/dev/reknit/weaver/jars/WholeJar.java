@@ -1,7 +1,7 @@
 package dev.reknit.weaver.jars;
 
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
@@ -154,7 +154,8 @@ final class WholeJar {
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
             byte[] classFile = read(name);
-            WeaveResult weaveResult = form.loaded ? weaver.weaveLoaded(classFile, index) : weaver.weave(classFile, index);
+            WeaveResult weaveResult =
+                    form.loaded ? weaver.weaveLoaded(classFile, index) : weaver.weave(classFile, index);
             count(weaveResult);
             byte[] bytes = weaveResult.classFile() == null ? classFile : weaveResult.classFile();
             return defineClass(name, bytes, 0, bytes.length);

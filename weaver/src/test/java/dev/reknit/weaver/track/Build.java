@@ -1,7 +1,7 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.report.ClassReport;
 import java.io.ByteArrayOutputStream;

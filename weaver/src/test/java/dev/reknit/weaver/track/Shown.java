@@ -1,8 +1,8 @@
 package dev.reknit.weaver.track;
 
 import com.acme.Shop;
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModelReader;
 import java.util.LinkedHashSet;

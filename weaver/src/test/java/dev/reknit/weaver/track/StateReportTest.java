@@ -3,8 +3,8 @@ package dev.reknit.weaver.track;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Shop;
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.report.StateField;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.reknit.jdbc.connection;
 
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.JdbcSettings;
-import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.Environment;

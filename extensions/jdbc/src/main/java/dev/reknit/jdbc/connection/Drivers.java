@@ -33,7 +33,8 @@ public final class Drivers {
      */
     private static @Nullable String flaw(String url) {
         boolean postgres = url.startsWith("jdbc:postgresql:");
-        if ((postgres || url.startsWith("jdbc:mariadb:")) && DatabaseNames.of(url).contains("***@")) {
+        if ((postgres || url.startsWith("jdbc:mariadb:"))
+                && DatabaseNames.of(url).contains("***@")) {
             return "the driver does not accept a login before the host; set user and password separately";
         }
         return postgres && url.matches("(?s).*%(?!\\p{XDigit}{2}).*") ? "write a percent sign in the url as %25" : null;
@@ -57,8 +58,9 @@ public final class Drivers {
         List<String> names =
                 there.stream().map(each -> each.getClass().getName()).toList();
         String found = names.isEmpty() ? "there is none" : "there are " + String.join(", ", names);
-        String wanted =
-                name.isEmpty() ? "no driver on the class path is for " + DatabaseNames.of(url) : "there is no such driver";
+        String wanted = name.isEmpty()
+                ? "no driver on the class path is for " + DatabaseNames.of(url)
+                : "there is no such driver";
         String remedy = url.startsWith("jdbc:postgresql:")
                 ? "; add org.postgresql:postgresql to the dependencies"
                 : "; add the driver of the database to the dependencies";

@@ -1,7 +1,7 @@
 package dev.reknit.jdbc.connection;
 
-import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.DatabaseNames;
+import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.runtime.Services;
 import dev.reknit.runtime.store.StoreException;
 import java.sql.Driver;

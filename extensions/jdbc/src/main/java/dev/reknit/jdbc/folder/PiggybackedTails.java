@@ -48,7 +48,8 @@ public final class PiggybackedTails {
     public static @Nullable Insert insert(
             Connection connection, Object identity, String schema, LogParticipant prepared) throws SQLException {
         return prepared.log().files() instanceof JdbcFolder folder
-                ? folder.piggybackedTails().insert(folder.piggybackedTails().statement(connection, identity, schema), prepared)
+                ? folder.piggybackedTails()
+                        .insert(folder.piggybackedTails().statement(connection, identity, schema), prepared)
                 : null;
     }
 

@@ -8,8 +8,8 @@ import dev.reknit.jdbc.connection.OpenTransaction;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.shared.ApplicationTransactions.Joined;
 import dev.reknit.jdbc.sql.Dialect;
-import dev.reknit.jdbc.sql.PreparedTransactions;
 import dev.reknit.jdbc.sql.PiggybackedQuery;
+import dev.reknit.jdbc.sql.PreparedTransactions;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.jdbc.sql.SqlTexts;
@@ -260,9 +260,11 @@ final class RowLocks implements AutoCloseable {
         return all.toArray();
     }
 
-    private List<Locked> select(Connection connection, String sql, Wait wait, long waitMillis, @Nullable PiggybackedQuery piggybackedQuery)
+    private List<Locked> select(
+            Connection connection, String sql, Wait wait, long waitMillis, @Nullable PiggybackedQuery piggybackedQuery)
             throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(piggybackedQuery == null ? sql : piggybackedQuery.after(sql))) {
+        try (PreparedStatement select =
+                connection.prepareStatement(piggybackedQuery == null ? sql : piggybackedQuery.after(sql))) {
             if (database.dialect() != Dialect.H2) {
                 select.setQueryTimeout((int) Math.min(Integer.MAX_VALUE / 1_000, (waitMillis + 999) / 1_000));
             }

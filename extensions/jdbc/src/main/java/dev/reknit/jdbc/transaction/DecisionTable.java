@@ -2,9 +2,9 @@ package dev.reknit.jdbc.transaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.jdbc.folder.PiggybackedTails;
+import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.MySqlSql;
-import dev.reknit.jdbc.sql.DatabaseNames;
 import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.PreparedTransactions;
 import dev.reknit.jdbc.sql.Sql;

@@ -6,8 +6,8 @@ import dev.reknit.jdbc.transaction.WatchedStatement.Step;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.internal.TransactionFailures.Reason;
 import dev.reknit.runtime.lock.Lease;
-import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.CrossProcessLock;
+import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -488,7 +488,8 @@ public final class JoinedConnection implements InvocationHandler {
     /** Returns a hash that shows direct edits of parts, which no call counts. */
     private static long exactChanges() {
         UndoLog log = UndoLog.current();
-        CrossProcessLock.Completion shared = AtomicUnit.current() == null ? null : CrossProcessLock.Completion.current();
+        CrossProcessLock.Completion shared =
+                AtomicUnit.current() == null ? null : CrossProcessLock.Completion.current();
         return log == null || shared == null ? 0 : shared.hashOfExactChanges(log);
     }
 

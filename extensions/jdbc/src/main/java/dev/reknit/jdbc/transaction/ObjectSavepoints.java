@@ -2,8 +2,8 @@ package dev.reknit.jdbc.transaction;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.sql.Dialect;
-import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.PiggybackedQuery;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -316,7 +316,9 @@ final class ObjectSavepoints {
     /** Returns a query that {@linkplain #confirm confirms} the counter; null if none is needed or possible. */
     @Nullable
     PiggybackedQuery confirmation() {
-        return canBeConfirmed() ? new PiggybackedQuery("select " + PostgresSql.Counter.VALUE, List.of(), this::confirm) : null;
+        return canBeConfirmed()
+                ? new PiggybackedQuery("select " + PostgresSql.Counter.VALUE, List.of(), this::confirm)
+                : null;
     }
 
     /** Accepts the value of the counter that another statement has read, so that {@link #verify} need not ask. */

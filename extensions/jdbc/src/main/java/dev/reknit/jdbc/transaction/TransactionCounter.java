@@ -1,8 +1,8 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.sql.DialectSql;
-import dev.reknit.jdbc.sql.PostgresSql.Counter;
 import dev.reknit.jdbc.sql.PiggybackedQuery;
+import dev.reknit.jdbc.sql.PostgresSql.Counter;
 import dev.reknit.jdbc.sql.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -85,7 +85,8 @@ sealed interface TransactionCounter {
 
         /** Returns a query that sets the number without a check. */
         PiggybackedQuery setting(long number, Consumer<String> done) {
-            return new PiggybackedQuery(Counter.SET_BY_QUERY, List.of(prefix + number + COMMITTED, prefix + number), done);
+            return new PiggybackedQuery(
+                    Counter.SET_BY_QUERY, List.of(prefix + number + COMMITTED, prefix + number), done);
         }
 
         long parse(String value) {

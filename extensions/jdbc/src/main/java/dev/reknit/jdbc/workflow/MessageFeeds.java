@@ -1,9 +1,9 @@
 package dev.reknit.jdbc.workflow;
 
 import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.store.RunStore.Message;
-import dev.reknit.workflow.internal.StoredRun;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

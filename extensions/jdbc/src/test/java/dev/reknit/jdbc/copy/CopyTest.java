@@ -9,10 +9,10 @@ import dev.reknit.Durability;
 import dev.reknit.cli.Reknit;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.journal.records.CommitRecord;
-import dev.reknit.runtime.journal.commands.Journal;
-import dev.reknit.runtime.journal.records.JournaledMethods;
 import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.commands.Journal;
+import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.journal.records.JournaledMethods;
 import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.DiskFolder;
@@ -366,7 +366,8 @@ class CopyTest {
         append(new TransactionRecord(TransactionRecord.Kind.PREPARED, id, 1, "Shop.sell", List.of("other"), List.of()));
         assertThat(reknit(3, "copy", folder, shared, "--shared")).contains("Shop.sell is in doubt", "reknit in-doubt");
         append(new TransactionRecord(TransactionRecord.Kind.DROPPED, id, 1, "Shop.sell", List.of("other"), List.of()));
-        append(new TransactionRecord(TransactionRecord.Kind.DECIDED, UUID.randomUUID(), 1, "Shop.buy", List.of("other"), List.of()));
+        append(new TransactionRecord(
+                TransactionRecord.Kind.DECIDED, UUID.randomUUID(), 1, "Shop.buy", List.of("other"), List.of()));
         try (Service service = new Service(folder)) {
             service.wallet("ann").add(1);
             assertThat(reknit(3, "copy", folder, shared, "--shared")).contains("other may still need the outcome");

@@ -131,7 +131,8 @@ class HeldPartsProgramsTest {
 
         String step(int process, Cart cart) {
             String result = places.isEmpty() || random.nextInt(5) == 0 ? add(cart) : use(process, cart);
-            while (InstanceLock.of(cart).crossProcessLock() instanceof CheckpointRequests shared && shared.isRequested()) {
+            while (InstanceLock.of(cart).crossProcessLock() instanceof CheckpointRequests shared
+                    && shared.isRequested()) {
                 Thread.yield(); // A background checkpoint would update the final collections during an iteration.
             }
             return result + (random.nextInt(3) == 0 ? describe(cart) : "");

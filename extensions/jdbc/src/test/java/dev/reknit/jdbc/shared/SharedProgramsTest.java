@@ -96,7 +96,8 @@ class SharedProgramsTest {
 
     /** A background checkpoint would make another process reload between a getter and the change of its part. */
     private static void awaitCheckpoint(Customer customer) {
-        while (InstanceLock.of(customer).crossProcessLock() instanceof CheckpointRequests shared && shared.isRequested()) {
+        while (InstanceLock.of(customer).crossProcessLock() instanceof CheckpointRequests shared
+                && shared.isRequested()) {
             Thread.yield();
         }
     }

@@ -2,12 +2,12 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.ArchivedRun.Line;
+import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.store.RunReader.Query;
 import dev.reknit.workflow.internal.store.RunReader.Run;
 import dev.reknit.workflow.internal.store.RunStore.Address;
 import dev.reknit.workflow.internal.store.RunStore.Count;
 import dev.reknit.workflow.internal.store.RunStore.Row;
-import dev.reknit.workflow.internal.operator.RunViews;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableSet;

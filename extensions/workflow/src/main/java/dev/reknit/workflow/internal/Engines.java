@@ -60,7 +60,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Engines {
     /** Takes the call that the lambda of {@link #start} or {@link #sendOrStart} makes. */
-    private static final ThreadLocal<@Nullable BiConsumer<ServedWorkflow, @Nullable Object[]>> STARTER = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable BiConsumer<ServedWorkflow, @Nullable Object[]>> STARTER =
+            new ThreadLocal<>();
 
     private final Environment environment;
     private final Map<String, Engine> engines = new ConcurrentHashMap<>();
@@ -130,7 +131,8 @@ public final class Engines {
             }
             Operation operation = Operation.of(method);
             Engine engine = getOrCreateEngine(operation.workflow().store(), operation.values.loader);
-            ServedWorkflow other = all.getOrDefault(operation.versionedName(), engine.served.get(operation.versionedName()));
+            ServedWorkflow other =
+                    all.getOrDefault(operation.versionedName(), engine.served.get(operation.versionedName()));
             if (other != null && (other.receiver != receiver || !other.operation.method.equals(method))) {
                 throw new IllegalStateException("The workflow " + operation.versionedName() + " is already served by "
                         + other.operation.method + ". Serve one receiver, or choose another name or version");

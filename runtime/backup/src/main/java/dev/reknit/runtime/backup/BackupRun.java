@@ -156,7 +156,8 @@ final class BackupRun {
                 .reduce(begun, (one, later) -> later);
         long sliceBytes = sliceBytes(reader);
         return reader.index()
-                .select(place -> VerificationRotation.isDue((place.pack() << 32) + place.offset() / sliceBytes, since, begun));
+                .select(place ->
+                        VerificationRotation.isDue((place.pack() << 32) + place.offset() / sliceBytes, since, begun));
     }
 
     private static long sliceBytes(ChunkReader reader) {

@@ -37,7 +37,8 @@ public final class RepositoryCache {
             return folder;
         }
         Set<String> names = sameRepository(folder, keys);
-        byName.keySet().removeIf(each -> !names.contains(each) || VerificationRotation.isDue(each.hashCode(), lastUse, now));
+        byName.keySet()
+                .removeIf(each -> !names.contains(each) || VerificationRotation.isDue(each.hashCode(), lastUse, now));
         lastUse = now;
         return new View(folder, this);
     }

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.reknit.runtime.journal.records.TransactionRecord.Kind;
 import dev.reknit.runtime.journal.records.TransactionRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -67,7 +67,8 @@ class DeclaredElementsTest {
         Line line = new Line((List<Long>) (List<?>) new ArrayList<>(List.of(1)));
         assertThat(AfterRecoveryStep.of(Line.class).convert(line, false)).isTrue();
         assertThat(line.ids()).containsExactly(1L);
-        assertThatThrownBy(() -> AfterRecoveryStep.of(Line.class).convert(new Line((List<Long>) (List<?>) List.of(1)), false))
+        assertThatThrownBy(() ->
+                        AfterRecoveryStep.of(Line.class).convert(new Line((List<Long>) (List<?>) List.of(1)), false))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContaining("an immutable container");
     }

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.bulkhead;
 
 import dev.reknit.runtime.Admission;
-import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.scope.CallScope;

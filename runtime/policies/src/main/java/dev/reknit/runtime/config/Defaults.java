@@ -64,7 +64,9 @@ public final class Defaults {
             Setting named = configuration.isEmpty() ? null : lookup.apply(CONFIGS + configuration + "/" + suffix);
             Setting ofReknit = named != null ? named : lookup.apply(PREFIX + suffix);
             Setting found = ofReknit != null || imported == null ? ofReknit : imported.apply(suffix);
-            if (found != null && DurationValue.attributesIn(type, each.getName()).isEmpty() && !isSet.test(each.getName())) {
+            if (found != null
+                    && DurationValue.attributesIn(type, each.getName()).isEmpty()
+                    && !isSet.test(each.getName())) {
                 settings.put(each.getName(), found);
             }
         }

@@ -113,7 +113,8 @@ public final class Values {
                 if (unit == null) {
                     values.put(name, parse(each.getValue(), attribute, units, classes));
                 } else {
-                    DurationValue durationValue = DurationValue.parse(each.getValue(), effectiveUnit(unit, settings, units), unit);
+                    DurationValue durationValue =
+                            DurationValue.parse(each.getValue(), effectiveUnit(unit, settings, units), unit);
                     Map<String, DurationValue> ofUnit = byUnit.getOrDefault(unit, new LinkedHashMap<>());
                     ofUnit.put(name, durationValue);
                     byUnit.put(unit, ofUnit);
@@ -124,7 +125,8 @@ public final class Values {
         }
         for (Map.Entry<String, Map<String, DurationValue>> each : byUnit.entrySet()) {
             String unit = each.getKey();
-            values.putAll(DurationValue.inOneUnit(type, unit, effectiveUnit(unit, settings, units), each.getValue(), amounts));
+            values.putAll(DurationValue.inOneUnit(
+                    type, unit, effectiveUnit(unit, settings, units), each.getValue(), amounts));
         }
         return values;
     }

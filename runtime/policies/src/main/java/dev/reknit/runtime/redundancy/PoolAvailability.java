@@ -108,6 +108,8 @@ final class PoolAvailability {
         }
         return subject.lines.stream()
                 .map(each -> each.availability.seen(now, windowNanos))
-                .reduce(windowNanos == AvailabilityHistory.EVER ? subject.ended : AvailabilityHistory.Tally.NONE, AvailabilityHistory.Tally::plus);
+                .reduce(
+                        windowNanos == AvailabilityHistory.EVER ? subject.ended : AvailabilityHistory.Tally.NONE,
+                        AvailabilityHistory.Tally::plus);
     }
 }

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.redundancy;
 
-import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Gate;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PooledMethod;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.Arrays;

@@ -4,9 +4,9 @@ import dev.reknit.Strategy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Managed;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.metrics.AvailabilityHistory;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.metrics.Counter;
-import dev.reknit.runtime.metrics.AvailabilityHistory;
 import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.reliability.Lifetimes;
 import dev.reknit.runtime.time.Clock;
@@ -71,7 +71,9 @@ final class PoolMonitoring implements Managed, PoolMXBean, ViewContributor, Life
 
     /** Registers a group, and returns the monitor of its field. */
     static PoolMonitoring show(Group group, FieldPlan plan, Environment environment) {
-        PoolMonitoring poolMonitoring = environment.states().ofField(plan.site(), PoolMonitoring.class, () -> new PoolMonitoring(environment, plan));
+        PoolMonitoring poolMonitoring = environment
+                .states()
+                .ofField(plan.site(), PoolMonitoring.class, () -> new PoolMonitoring(environment, plan));
         synchronized (poolMonitoring.groups) {
             poolMonitoring.groups.add(group);
         }

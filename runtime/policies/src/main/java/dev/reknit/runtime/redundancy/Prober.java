@@ -293,7 +293,10 @@ final class Prober {
 
     /** Creates the timer task that fails and interrupts a probe. If a test discards it, no result is recorded. */
     private static DiscardableTimer timeout(
-            ProbePlan probe, DetachedAttempt attempt, ProbeState probeState, CompletableFuture<@Nullable String> problem) {
+            ProbePlan probe,
+            DetachedAttempt attempt,
+            ProbeState probeState,
+            CompletableFuture<@Nullable String> problem) {
         Runnable whenDue = () -> {
             if (problem.complete("a probe took longer than " + Nanos.text(probe.timeoutNanos()))) {
                 attempt.interrupt();

@@ -2,8 +2,8 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Gate;
-import dev.reknit.runtime.Run;
 import dev.reknit.runtime.PolicyChain;
+import dev.reknit.runtime.Run;
 import java.util.concurrent.Callable;
 
 /** A hand-written equivalent of a woven method; see {@link Gate}. */

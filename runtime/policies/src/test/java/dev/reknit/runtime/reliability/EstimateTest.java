@@ -172,7 +172,8 @@ class EstimateTest {
 
     @Test
     void report_showsAllNines() {
-        Lifetimes seen = Lifetimes.of("pool", new AvailabilityHistory.Tally(3, 99_999_000_000_000L, 3, 1_000_000_000L), 0, 0);
+        Lifetimes seen =
+                Lifetimes.of("pool", new AvailabilityHistory.Tally(3, 99_999_000_000_000L, 3, 1_000_000_000L), 0, 0);
         assertThat(new ReliabilityReport(List.of(seen), 0.999, 1).text()).contains("99.9 % BETWEEN", "99.999 %");
     }
 }

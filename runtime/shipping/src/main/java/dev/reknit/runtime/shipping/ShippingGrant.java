@@ -118,7 +118,8 @@ final class ShippingGrant {
         history = History.of(folder);
         shippingGrantFile = ShippingGrantFile.in(folder);
         if (isRestored() && !shippingGrantFile.ending().isEmpty()) {
-            shippingGrantFile = ShippingGrantFile.NONE.withSeen(shippingGrantFile.seen()); // The store that had to stop has been replaced.
+            shippingGrantFile = ShippingGrantFile.NONE.withSeen(
+                    shippingGrantFile.seen()); // The store that had to stop has been replaced.
         }
         if (!shippingGrantFile.ending().isEmpty()) { // The grant file says why the store has stopped permanently.
             throw new StoreFailedException(shippingGrantFile.ending(), null);
@@ -265,7 +266,8 @@ final class ShippingGrant {
     /** Returns the failure for a store that was taken over if it once had a term here, and otherwise is a stranger. */
     private StoreFailedException displacedOrForeign(Term last) throws IOException {
         Term next = terms.read(shippingGrantFile().token() + 1);
-        boolean hadTermThere = shippingGrantFile().owns(terms.read(shippingGrantFile().token()));
+        boolean hadTermThere =
+                shippingGrantFile().owns(terms.read(shippingGrantFile().token()));
         if (!hadTermThere) {
             return refusals.anotherStore(last);
         }
@@ -288,7 +290,8 @@ final class ShippingGrant {
     private boolean supersedesTheSite(Download download, Manifest index) throws IOException {
         // The grant file names the folder's former history, even if an interrupted restore has deleted the history
         // files.
-        boolean wasInThisFolder = isRestored() && index.history().id() == shippingGrantFile().history();
+        boolean wasInThisFolder =
+                isRestored() && index.history().id() == shippingGrantFile().history();
         return (wasInThisFolder || history.supersedes(index.history())) && isSameStore(download, index);
     }
 
@@ -348,7 +351,8 @@ final class ShippingGrant {
             throws IOException {
         if (siteEnd > Math.min(lastCommon, shippingGrantFile().resumedAt())) {
             rejectUnreplacedHistory(download, index);
-            throw refusals.olderCopy(siteEnd, Math.min(lastCommon, shippingGrantFile().resumedAt()));
+            throw refusals.olderCopy(
+                    siteEnd, Math.min(lastCommon, shippingGrantFile().resumedAt()));
         }
     }
 
@@ -366,7 +370,8 @@ final class ShippingGrant {
 
     /** Takes the history from the site if the folder's own is unknown, and the grant file names that of the site. */
     private void adoptHistoryIfUnknown(Manifest index) throws IOException {
-        if (History.isUnknown(folder) && index.history().id() == shippingGrantFile().history()) {
+        if (History.isUnknown(folder)
+                && index.history().id() == shippingGrantFile().history()) {
             history = index.history();
             history.saveIn(folder);
         }
@@ -406,7 +411,8 @@ final class ShippingGrant {
      * or if it needed the lease that this process now holds.
      */
     private boolean mayBelongToAnotherProcess(Term last) throws IOException {
-        boolean isOwnAttempt = shippingGrantFile().owns(last) && last.token() > shippingGrantFile().token();
+        boolean isOwnAttempt = shippingGrantFile().owns(last)
+                && last.token() > shippingGrantFile().token();
         boolean isExcludedByLease = guard.exists() && last.guard().exists();
         // A running store ships only in a term that it has begun and recorded in its grant file, so neither in that of
         // a takeover nor in a mere attempt.

@@ -334,7 +334,8 @@ public final class Standby implements AutoCloseable {
         if (last == null) {
             return null;
         }
-        boolean isShippingStore = !isStandby(folder) && ShippingGrantFile.in(folder).owns(last);
+        boolean isShippingStore =
+                !isStandby(folder) && ShippingGrantFile.in(folder).owns(last);
         return isShippingStore ? null : last;
     }
 

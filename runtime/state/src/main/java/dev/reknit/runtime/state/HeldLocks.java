@@ -365,7 +365,9 @@ public abstract class HeldLocks {
      * their owner's lock guards them.
      */
     private static boolean isPlainState(Object object) {
-        return MutableState.mayBeIn(object.getClass()) && !CopyRules.isStable(object) && ChangeTracker.of(object) == null;
+        return MutableState.mayBeIn(object.getClass())
+                && !CopyRules.isStable(object)
+                && ChangeTracker.of(object) == null;
     }
 
     // ---- releasing locks

@@ -619,7 +619,10 @@ public final class LogScope extends CopyingScope {
     private boolean changedObjectThatJoinsTransactions() {
         CommitListener listener = listener();
         try {
-            return listener != null && listener.joinsTransactions() && log.endPosition() != startPosition && isChanged();
+            return listener != null
+                    && listener.joinsTransactions()
+                    && log.endPosition() != startPosition
+                    && isChanged();
         } catch (VirtualMachineError exhausted) {
             return true; // The scope must end.
         }

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.state;
 
-
 /**
  * Repairs the mark of a part after reflection has overwritten it, as a mapper does that copies all fields of one object
  * into another. A {@link Touch} notes the mark and the {@link #callersClaim} before such code runs, and

@@ -211,7 +211,8 @@ public final class PartWalk implements Codec.References {
         isFollowingPart = isPart;
         for (Codec<?, ?> each : layout.codecs()) {
             // InternalsCodec copies the objects inside a library object, which this walk reaches through its fields.
-            SavedContents<?, ?> contents = each == InternalsCodec.INSTANCE ? null : SavedContents.read(each, object, isPart);
+            SavedContents<?, ?> contents =
+                    each == InternalsCodec.INSTANCE ? null : SavedContents.read(each, object, isPart);
             if (contents != null) {
                 contents.references(this);
             }

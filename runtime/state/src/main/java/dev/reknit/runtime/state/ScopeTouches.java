@@ -109,7 +109,8 @@ final class ScopeTouches {
     void addUnlocked(Object part, PartLayout layout, UnlockedUse use) {
         if (!hasAnyCopy(part)) {
             use.add(part);
-            Touch touch = new Touch(part, layout, /* certain= */ true, log.endPosition(), MarkRepair.callersClaim(part));
+            Touch touch =
+                    new Touch(part, layout, /* certain= */ true, log.endPosition(), MarkRepair.callersClaim(part));
             touch.unlocked = use;
             append(touch);
             setRecent(touch, touch.before);

@@ -2,14 +2,13 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.PartWalk.Depth;
 import dev.reknit.runtime.state.StateParts.Membership;
 import dev.reknit.runtime.state.codecs.ImageTypes;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.PartLayout.Role;
 import dev.reknit.runtime.state.codecs.SavedContents;
-import dev.reknit.runtime.state.RetainedParts;
-import dev.reknit.runtime.state.PartWalk.Depth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

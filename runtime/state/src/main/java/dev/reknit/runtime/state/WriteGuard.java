@@ -17,7 +17,9 @@ final class WriteGuard {
 
     /** Throws if this thread must not write an object. Returns whether the object has a check. */
     static boolean check(Marked part) {
-        var check = ChangeTracker.hasNumber(part) && !UndoLog.isPaused() ? CHECKS.getIfPresent(ChangeTracker.ownerId(part)) : null;
+        var check = ChangeTracker.hasNumber(part) && !UndoLog.isPaused()
+                ? CHECKS.getIfPresent(ChangeTracker.ownerId(part))
+                : null;
         if (check != null) {
             check.checkWrite(part);
         }
@@ -26,7 +28,8 @@ final class WriteGuard {
 
     /** Returns the shared object that has given a part its mark, also during a reload; null if that is unknown. */
     static @Nullable Object ownerOf(Marked part) {
-        CrossProcessLock.Guard guard = ChangeTracker.hasNumber(part) ? CHECKS.getIfPresent(ChangeTracker.ownerId(part)) : null;
+        CrossProcessLock.Guard guard =
+                ChangeTracker.hasNumber(part) ? CHECKS.getIfPresent(ChangeTracker.ownerId(part)) : null;
         return guard == null ? null : guard.owner();
     }
 

@@ -89,7 +89,8 @@ final class CompactedDamage {
                     packed[0] = Math.max(packed[0], each.position());
                 }
             };
-            SnapshotFile.read(folder, each.number(), SnapshotFile.Extent.FIRST_RECORD, new RecordSelection(0, head, secrets));
+            SnapshotFile.read(
+                    folder, each.number(), SnapshotFile.Extent.FIRST_RECORD, new RecordSelection(0, head, secrets));
         }
         return packed[0];
     }

@@ -104,7 +104,9 @@ final class FolderAccess implements DirectAccess {
         try {
             closeCursors(first);
             action.run();
-            addSegment(first, SegmentScan.of(folder, first, 0, RecordSelection.NOTHING).offsets());
+            addSegment(
+                    first,
+                    SegmentScan.of(folder, first, 0, RecordSelection.NOTHING).offsets());
         } finally {
             replacing.writeLock().unlock();
         }
@@ -337,7 +339,8 @@ final class FolderAccess implements DirectAccess {
 
         synchronized SegmentOffsets offsets() throws IOException {
             if (offsets == null) {
-                offsets = SegmentScan.of(folder, number, 0, RecordSelection.NOTHING).offsets();
+                offsets = SegmentScan.of(folder, number, 0, RecordSelection.NOTHING)
+                        .offsets();
             }
             return offsets;
         }

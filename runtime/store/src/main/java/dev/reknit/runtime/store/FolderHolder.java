@@ -92,7 +92,8 @@ record FolderHolder(String process, @Nullable String file) {
         boolean isAlive = pid != ProcessHandle.current().pid()
                 && ProcessHandle.of(pid)
                         .map(ProcessHandle::info)
-                        .filter(each -> each.command().isPresent() || each.arguments().isPresent())
+                        .filter(each ->
+                                each.command().isPresent() || each.arguments().isPresent())
                         .flatMap(ProcessHandle.Info::startInstant)
                         .filter(each -> isNear(each, named.group(3)))
                         .isPresent();

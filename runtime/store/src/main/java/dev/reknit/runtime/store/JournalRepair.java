@@ -148,7 +148,9 @@ final class JournalRepair {
             return false;
         }
         Long following = segments.higher(first);
-        RecordSelection recordSelection = secrets.encrypt() ? new RecordSelection(0, (position, type, data) -> {}, secrets) : RecordSelection.NOTHING;
+        RecordSelection recordSelection = secrets.encrypt()
+                ? new RecordSelection(0, (position, type, data) -> {}, secrets)
+                : RecordSelection.NOTHING;
         SegmentScan scan = SegmentScan.of(folder, first, following == null ? 0 : following, recordSelection);
         last = scan.next() - 1;
         return !scan.isDamaged()

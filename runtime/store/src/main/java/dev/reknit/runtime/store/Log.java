@@ -140,14 +140,16 @@ public final class Log implements AutoCloseable {
      * @throws StoreException if the folder cannot be read or written
      */
     public static Log open(Folder folder, LogSettings settings, long from, RecordReader reader) {
-        return open(folder, settings, from, new RecordSelection(from, reader, StoreEncryption.NONE), IoThread.executor());
+        return open(
+                folder, settings, from, new RecordSelection(from, reader, StoreEncryption.NONE), IoThread.executor());
     }
 
     /**
      * Opens the log with the reader and encryption of {@code recordSelection}, and an executor that preallocates
      * segments.
      */
-    static Log open(Folder folder, LogSettings settings, long from, RecordSelection recordSelection, Executor preparation) {
+    static Log open(
+            Folder folder, LogSettings settings, long from, RecordSelection recordSelection, Executor preparation) {
         return open(folder, settings, from, recordSelection, preparation, settings.segmentBytes());
     }
 
@@ -164,8 +166,8 @@ public final class Log implements AutoCloseable {
             Folder writerFolder = folder instanceof RemoteFolder remote ? new ResumingFolder(remote) : folder;
             FolderAccess access = new FolderAccess(folder, secrets);
             JournalBounds.require(folder);
-            LogRecovery.Recovered found =
-                    new LogRecovery(writerFolder, settings, secrets, access, firstSegmentBytes).recover(from, recordSelection);
+            LogRecovery.Recovered found = new LogRecovery(writerFolder, settings, secrets, access, firstSegmentBytes)
+                    .recover(from, recordSelection);
             JournalBounds bounds = Segments.orClose(found.segment().file(), () -> JournalBounds.reset(folder));
             return new Log(folder, writerFolder, settings, secrets, found, access, bounds, preparation);
         } catch (IOException e) {
@@ -364,7 +366,8 @@ public final class Log implements AutoCloseable {
                 eraseIn(first, Objects.requireNonNull(segmentStarts.higher(first)), eraser);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot erase records of the journal in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
+            throw new StoreException(
+                    "Cannot erase records of the journal in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 

@@ -23,7 +23,8 @@ final class LogReading {
             while (first != null && first <= last) {
                 Long following = firsts.higher(first);
                 long end = following == null ? last : Math.min(last, following - 1);
-                Flaw flaw = SegmentScan.of(folder, first, end + 1, recordSelection).flaw();
+                Flaw flaw =
+                        SegmentScan.of(folder, first, end + 1, recordSelection).flaw();
                 if (flaw != null) {
                     throw new StoreCorruptException(folder.toString(), flaw);
                 }

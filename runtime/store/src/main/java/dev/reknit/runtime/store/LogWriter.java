@@ -302,7 +302,8 @@ final class LogWriter implements Runnable {
                 return Segments.prepare(folder, settings.segmentBytes());
             } catch (IOException | RuntimeException | Error e) {
                 if (reportsFailure) {
-                    environment.publish(StoreCode.JOURNAL_PREALLOCATION_FAILED.at(folder, full, IoErrorAdvice.on(e), e));
+                    environment.publish(
+                            StoreCode.JOURNAL_PREALLOCATION_FAILED.at(folder, full, IoErrorAdvice.on(e), e));
                 }
                 throw e;
             }
@@ -361,7 +362,8 @@ final class LogWriter implements Runnable {
         return folder instanceof ResumingFolder
                 ? "The store in " + folder + " has failed, and rejects writes: " + IoErrorAdvice.on(cause) + "."
                 : "The journal in " + folder + " rejects writes: writing to " + segment.name() + ", at byte "
-                        + segment.end() + ", failed: " + IoErrorAdvice.on(cause) + ". Records up to position " + waiters.safe()
+                        + segment.end() + ", failed: " + IoErrorAdvice.on(cause) + ". Records up to position "
+                        + waiters.safe()
                         + " are durable; the write is not retried. Fix the cause, then reopen the store.";
     }
 

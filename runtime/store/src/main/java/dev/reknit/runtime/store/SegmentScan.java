@@ -30,7 +30,8 @@ record SegmentScan(
      * @param following the first number of the next segment, or 0 if this is the last
      * @param recordSelection selects the records to read
      */
-    static SegmentScan of(Folder folder, long first, long following, RecordSelection recordSelection) throws IOException {
+    static SegmentScan of(Folder folder, long first, long following, RecordSelection recordSelection)
+            throws IOException {
         String name = Segments.name(first);
         try (DataFile file = folder.open(name)) {
             FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first);

@@ -129,7 +129,8 @@ final class SnapshotFile {
      * Returns the first flaw, or null. A whole snapshot must end with a {@code CLOSED} record, at the end of its file.
      */
     private static @Nullable Flaw readRecords(
-            DataFile file, long size, FileHeader header, Extent extent, RecordSelection recordSelection) throws IOException {
+            DataFile file, long size, FileHeader header, Extent extent, RecordSelection recordSelection)
+            throws IOException {
         Contents contents = new Contents(header, recordSelection.secrets());
         String name = header.file();
         int window = extent == Extent.FIRST_RECORD ? HEAD_BYTES : ReadAheadBuffer.BYTES;

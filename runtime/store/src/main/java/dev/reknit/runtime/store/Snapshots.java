@@ -112,14 +112,16 @@ public final class Snapshots {
                 addTo(found, last);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot read snapshot " + last + " in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
+            throw new StoreException(
+                    "Cannot read snapshot " + last + " in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
         return found.isEmpty() ? null : found.get(0);
     }
 
     private void addTo(List<Snapshot> found, long number) throws IOException {
         try {
-            SnapshotFile.Read read = SnapshotFile.read(folder, number, SnapshotFile.Extent.HEADER, RecordSelection.NOTHING);
+            SnapshotFile.Read read =
+                    SnapshotFile.read(folder, number, SnapshotFile.Extent.HEADER, RecordSelection.NOTHING);
             if (read.snapshot() != null) {
                 found.add(read.snapshot());
             } else {
@@ -142,13 +144,15 @@ public final class Snapshots {
 
     private void read(Snapshot snapshot, SnapshotFile.Extent extent, RecordReader reader) {
         try {
-            Flaw flaw = SnapshotFile.read(folder, snapshot.number(), extent, new RecordSelection(0, reader, form.secrets()))
+            Flaw flaw = SnapshotFile.read(
+                            folder, snapshot.number(), extent, new RecordSelection(0, reader, form.secrets()))
                     .flaw();
             if (flaw != null) {
                 throw new StoreCorruptException(folder.toString(), flaw);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot read " + snapshot.file() + " in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
+            throw new StoreException(
+                    "Cannot read " + snapshot.file() + " in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 

@@ -87,7 +87,8 @@ public final class StoreCopy {
             JournalBounds.reset(to);
             CopyId.assign(to);
         } catch (IOException e) {
-            throw new StoreException("Cannot copy the store in " + from + " to " + to + ": " + IoErrorAdvice.on(e) + ".", e);
+            throw new StoreException(
+                    "Cannot copy the store in " + from + " to " + to + ": " + IoErrorAdvice.on(e) + ".", e);
         }
     }
 

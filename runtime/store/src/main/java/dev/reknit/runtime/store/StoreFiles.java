@@ -171,8 +171,9 @@ public final class StoreFiles {
         for (int i = 0; i < segmentStarts.size(); i++) {
             long first = segmentStarts.get(i);
             boolean isLast = i == segmentStarts.size() - 1;
-            long following =
-                    isLast ? SegmentScan.of(folder, first, 0, RecordSelection.NOTHING).next() : segmentStarts.get(i + 1);
+            long following = isLast
+                    ? SegmentScan.of(folder, first, 0, RecordSelection.NOTHING).next()
+                    : segmentStarts.get(i + 1);
             if (following > from) {
                 RecordEraser later =
                         (position, type, data) -> position < from ? null : eraser.remains(position, type, data);

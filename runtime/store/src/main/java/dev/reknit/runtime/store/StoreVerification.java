@@ -35,8 +35,8 @@ public record StoreVerification(long first, long last, List<Snapshot> snapshots,
         try {
             // The log must reach the position of every snapshot. That is determined before the log is scanned, since a
             // running application writes both.
-            long promised =
-                    reach(intactSnapshots(folder, SnapshotFile.Extent.HEADER, RecordSelection.NOTHING, new ArrayList<>()));
+            long promised = reach(
+                    intactSnapshots(folder, SnapshotFile.Extent.HEADER, RecordSelection.NOTHING, new ArrayList<>()));
             return verify(promised, scans(folder, recordSelection), folder, recordSelection);
         } catch (IOException e) {
             throw new StoreException("Cannot read the store in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
@@ -47,8 +47,8 @@ public record StoreVerification(long first, long last, List<Snapshot> snapshots,
      * Collects the flaws of the segments, of the log's two ends and of the snapshots. The log must reach the position
      * {@code promised}, and an intact snapshot must cover the part that was pruned.
      */
-    private static StoreVerification verify(long promised, List<SegmentScan> scans, Folder folder, RecordSelection recordSelection)
-            throws IOException {
+    private static StoreVerification verify(
+            long promised, List<SegmentScan> scans, Folder folder, RecordSelection recordSelection) throws IOException {
         List<Flaw> flaws = new ArrayList<>();
         long last = 0;
         for (SegmentScan each : scans) {
@@ -113,7 +113,8 @@ public record StoreVerification(long first, long last, List<Snapshot> snapshots,
 
     /** Returns the snapshots that have no flaw, and adds the flaws of the others to the list. */
     private static List<Snapshot> intactSnapshots(
-            Folder folder, SnapshotFile.Extent extent, RecordSelection recordSelection, List<Flaw> flaws) throws IOException {
+            Folder folder, SnapshotFile.Extent extent, RecordSelection recordSelection, List<Flaw> flaws)
+            throws IOException {
         List<Snapshot> intact = new ArrayList<>();
         for (long number : Snapshots.numbers(folder)) {
             try {

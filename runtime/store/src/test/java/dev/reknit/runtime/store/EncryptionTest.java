@@ -131,7 +131,9 @@ class EncryptionTest {
         bare[first + 21] = 4; // an unknown encoding
         for (byte[] each : List.of(swapped, renamed, changed, bare)) {
             disk.put(SEGMENT, sealed(each, first, second));
-            assertThat(StoreVerification.of(disk.open()).flaws()).as("without a key").isEmpty();
+            assertThat(StoreVerification.of(disk.open()).flaws())
+                    .as("without a key")
+                    .isEmpty();
             disk.crash(0);
             try (FolderStore store = open(Keys.of("k1"))) {
                 assertThatThrownBy(() -> records(store))

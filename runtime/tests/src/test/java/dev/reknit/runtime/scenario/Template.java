@@ -5,8 +5,8 @@ import static dev.reknit.runtime.Admission.NOT_ENTERED;
 import static dev.reknit.runtime.Admission.QUIET;
 
 import dev.reknit.runtime.Gate;
-import dev.reknit.runtime.Run;
 import dev.reknit.runtime.PolicyChain;
+import dev.reknit.runtime.Run;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.timeout;
 
 import dev.reknit.runtime.Admission;
-import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
@@ -9,6 +8,7 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.SlowPathSignal;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.sites.woven.Ledger;
 import java.io.IOException;

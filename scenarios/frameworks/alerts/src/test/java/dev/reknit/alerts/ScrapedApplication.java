@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 
 /** An environment whose meters are scraped without a pause, and presented to Prometheus as one scrape per minute. */
 final class ScrapedApplication implements Clock, AutoCloseable {
-    static final Path RULES = Path.of("../../../monitoring/prometheus-alerts.yml").toAbsolutePath();
+    static final Path RULES =
+            Path.of("../../../monitoring/prometheus-alerts.yml").toAbsolutePath();
 
     /** The length of a phase, which exceeds the longest {@code for} of the rules. */
     private static final int MINUTES = 20;

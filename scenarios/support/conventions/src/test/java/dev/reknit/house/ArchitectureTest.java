@@ -531,8 +531,9 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrderElementsOf(layers.keySet());
         assertThat(core.stream()
                         .flatMap(each -> each.getDirectDependenciesFromSelf().stream())
-                        .filter(each -> layers.getOrDefault(each.getTargetClass().getPackageName(), -1)
-                                > layers.get(each.getOriginClass().getPackageName()))
+                        .filter(each ->
+                                layers.getOrDefault(each.getTargetClass().getPackageName(), -1)
+                                        > layers.get(each.getOriginClass().getPackageName()))
                         .map(Dependency::getDescription))
                 .as("references to a higher layer")
                 .isEmpty();

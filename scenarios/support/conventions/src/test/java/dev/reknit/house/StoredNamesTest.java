@@ -122,10 +122,9 @@ class StoredNamesTest {
     @Test
     void everyThrowable_isInAFixtureOrInAList() {
         assertThat(throwables())
-                .as(
-                        "A workflow stores the class name of its step's exception. Add a new exception to"
-                                + " RECORDED_WITHOUT_FIXTURE and to SampleExceptions in scenarios/foreign/stored-data,"
-                                + " or to NEVER_RECORDED")
+                .as("A workflow stores the class name of its step's exception. Add a new exception to"
+                        + " RECORDED_WITHOUT_FIXTURE and to SampleExceptions in scenarios/foreign/stored-data,"
+                        + " or to NEVER_RECORDED")
                 .filteredOn(each -> !NEVER_RECORDED.contains(each))
                 .isSubsetOf(recorded());
     }

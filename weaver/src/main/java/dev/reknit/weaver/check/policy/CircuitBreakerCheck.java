@@ -4,10 +4,10 @@ import dev.reknit.BreakerWindow;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.circuitbreaker.BreakerNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.time.temporal.ChronoUnit;
@@ -70,7 +70,11 @@ public final class CircuitBreakerCheck implements Check {
         }
         if (breaker.constant("window").equals("COUNT")) {
             for (String each : List.of("windowDuration", "windowDurationUnit")) {
-                warn(annotationUse, problems, each, "has no effect with window = COUNT; write window = TIME, or remove it");
+                warn(
+                        annotationUse,
+                        problems,
+                        each,
+                        "has no effect with window = COUNT; write window = TIME, or remove it");
             }
         } else {
             Units.check(annotationUse, problems, "windowDurationUnit", List.of("windowDuration"));
@@ -88,7 +92,8 @@ public final class CircuitBreakerCheck implements Check {
 
     private static void warn(AnnotationUse annotationUse, Problems problems, String attribute, String message) {
         if (annotationUse.annotation().isWritten(attribute)) {
-            problems.warning(annotationUse, attribute, annotationUse.annotation().value(attribute), message);
+            problems.warning(
+                    annotationUse, attribute, annotationUse.annotation().value(attribute), message);
         }
     }
 }

@@ -2,10 +2,10 @@ package dev.reknit.weaver.check.policy;
 
 import dev.reknit.Classify;
 import dev.reknit.runtime.Violation;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;

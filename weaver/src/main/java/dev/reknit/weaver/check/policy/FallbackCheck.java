@@ -2,10 +2,10 @@ package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.fallback.FallbackNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
@@ -38,7 +38,8 @@ public final class FallbackCheck implements Check {
         } else if (byMethod) {
             new FallbackMethods(annotationUse, problems, failures).check();
         } else if (!fallback.flag("lastKnownGood")) {
-            problems.error(annotationUse.declaration(), "specifies no fallback; set fallbackMethod, value or lastKnownGood");
+            problems.error(
+                    annotationUse.declaration(), "specifies no fallback; set fallbackMethod, value or lastKnownGood");
         }
         checkLastKnownGood(annotationUse, problems);
     }
@@ -70,7 +71,8 @@ public final class FallbackCheck implements Check {
                     "is on a method that returns nothing to cache; remove it");
         }
         Units.check(annotationUse, problems, "maxAgeUnit", List.of("maxAge"));
-        String part = ReadOnceTypes.in(StandIn.value(annotationUse.guarded(), annotationUse.types()), annotationUse.types());
+        String part =
+                ReadOnceTypes.in(StandIn.value(annotationUse.guarded(), annotationUse.types()), annotationUse.types());
         if (part != null) {
             problems.warning(
                     annotationUse,

@@ -1,12 +1,12 @@
 package dev.reknit.weaver.check.policy;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Hierarchy.Located;
 import dev.reknit.weaver.check.LookalikeExceptions;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.Declarations;

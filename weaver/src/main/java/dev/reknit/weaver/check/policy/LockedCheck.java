@@ -2,9 +2,9 @@ package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.lock.LockNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;

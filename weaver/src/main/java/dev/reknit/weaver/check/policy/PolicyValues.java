@@ -1,9 +1,9 @@
 package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.config.UnreachedDurations;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,7 +36,8 @@ public record PolicyValues(AnnotationUse at) implements UnreachedDurations.Value
     }
 
     /** Warns of the other written attributes, because the value 0 of one attribute switches the policy off. */
-    static void warnOfUnused(AnnotationUse annotationUse, Problems problems, String attribute, String meaning, String remedy) {
+    static void warnOfUnused(
+            AnnotationUse annotationUse, Problems problems, String attribute, String meaning, String remedy) {
         Set<String> others =
                 new TreeSet<>(annotationUse.annotation().written().values().keySet());
         others.remove(attribute);

@@ -2,10 +2,10 @@ package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.redundancy.RedundantNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.MethodModel;

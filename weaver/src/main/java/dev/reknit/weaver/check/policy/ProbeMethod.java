@@ -3,9 +3,9 @@ package dev.reknit.weaver.check.policy;
 import dev.reknit.Probe;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.redundancy.ProbeNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
@@ -49,7 +49,8 @@ final class ProbeMethod {
         }
     }
 
-    private static void check(AnnotationUse at, Problems problems, MethodModel method, AnnotationValues probe, String type) {
+    private static void check(
+            AnnotationUse at, Problems problems, MethodModel method, AnnotationValues probe, String type) {
         if (!Shape.fits(at, probe, "@Probe.", problems)) {
             return;
         }

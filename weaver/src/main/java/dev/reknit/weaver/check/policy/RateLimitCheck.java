@@ -4,9 +4,9 @@ import dev.reknit.RateLimit;
 import dev.reknit.RateLimitType;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.ratelimit.RateLimitNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.time.temporal.ChronoUnit;
@@ -36,7 +36,8 @@ public final class RateLimitCheck implements Check {
                 limit.number("permits"), parameter, limit.flag("shared"), limit.flag("pauseOnRetryAfter")));
         if (parameter >= 0 && !isWeighable(annotationUse, parameter)) {
             problems.error(
-                    annotationUse, new Violation("permitsParameter", Long.toString(parameter), RateLimitNumbers.WEIGHTS));
+                    annotationUse,
+                    new Violation("permitsParameter", Long.toString(parameter), RateLimitNumbers.WEIGHTS));
         }
         Scopes.checkNamed(annotationUse, problems);
         Scopes.checkKeyType(annotationUse, limit.flag("shared"), problems);
@@ -60,10 +61,12 @@ public final class RateLimitCheck implements Check {
             return true;
         }
         return type.getSort() == Type.OBJECT
-                && (annotationUse.index()
+                && (annotationUse
+                                .index()
                                 .isSubtype(type.getInternalName(), "java/util/Collection")
                                 .orElse(true)
-                        || annotationUse.index()
+                        || annotationUse
+                                .index()
                                 .isSubtype(type.getInternalName(), "java/util/Map")
                                 .orElse(true));
     }

@@ -1,10 +1,10 @@
 package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.input.ReadOnce;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Lambdas;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.ClassIndex;

@@ -1,9 +1,9 @@
 package dev.reknit.weaver.check.policy;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import java.util.List;
 
 /** Validates uses of {@link dev.reknit.Redundant}. The rules differ for fields, methods and classes. */

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.policy;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.replay.ReplicatedCheck;
 import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.model.AnnotationModel;

@@ -1,10 +1,10 @@
 package dev.reknit.weaver.check.policy;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;

@@ -6,10 +6,10 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.budget.BudgetNumbers;
 import dev.reknit.runtime.internal.ResilientParts;
 import dev.reknit.runtime.retry.RetryNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
@@ -149,7 +149,8 @@ public final class RetryCheck implements Check {
 
     private static void warnOfWrites(AnnotationUse annotationUse, Problems problems) {
         MethodModel method = annotationUse.guarded();
-        if (annotationUse.isCheckpointed() || "java/lang/Record".equals(annotationUse.type().superName())) {
+        if (annotationUse.isCheckpointed()
+                || "java/lang/Record".equals(annotationUse.type().superName())) {
             return;
         }
         Set<String> written = State.written(annotationUse.type(), method);

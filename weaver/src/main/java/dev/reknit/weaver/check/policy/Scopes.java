@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.scope.Keys;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
@@ -74,7 +74,8 @@ final class Scopes {
         ClassModel keyClass =
                 type.getSort() != Type.OBJECT || type.getClassName().startsWith("java.")
                         ? null
-                        : annotationUse.index()
+                        : annotationUse
+                                .index()
                                 .find(type.getInternalName())
                                 .filter(each -> !each.isInterface())
                                 .orElse(null);

@@ -24,7 +24,9 @@ final class SharedChannels {
      * there is none.
      */
     static Optional<String> readBy(AnnotationUse annotationUse) {
-        if (annotationUse.type().fields().stream().map(FieldModel::descriptor).noneMatch(SharedChannels::isInterruptible)) {
+        if (annotationUse.type().fields().stream()
+                .map(FieldModel::descriptor)
+                .noneMatch(SharedChannels::isInterruptible)) {
             return Optional.empty();
         }
         byte[] classFile = annotationUse.index().read(annotationUse.type().name());

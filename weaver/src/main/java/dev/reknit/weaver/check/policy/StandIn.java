@@ -1,9 +1,9 @@
 package dev.reknit.weaver.check.policy;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.model.MethodModel;

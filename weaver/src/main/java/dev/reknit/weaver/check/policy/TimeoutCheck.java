@@ -2,9 +2,9 @@ package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.timeout.TimeoutNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.MethodModel;
@@ -23,8 +23,8 @@ public final class TimeoutCheck implements Check {
             problems.error(annotationUse.declaration(), each);
         }
         Units.check(annotationUse.declaration(), problems, "unit", List.of("value"));
-        boolean blocking =
-                !annotationUse.guarded().isAsynchronous() && !annotationUse.guarded().isSuspend();
+        boolean blocking = !annotationUse.guarded().isAsynchronous()
+                && !annotationUse.guarded().isSuspend();
         if (timeout.isWritten("executor")
                 && (!blocking || timeout.constant("mode").equals("INTERRUPT"))) {
             problems.warning(

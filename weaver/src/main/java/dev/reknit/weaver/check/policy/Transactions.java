@@ -1,7 +1,7 @@
 package dev.reknit.weaver.check.policy;
 
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationModel.EnumValue;
 import dev.reknit.weaver.model.ClassIndex;
@@ -142,7 +142,8 @@ final class Transactions {
     /** Returns the annotation that applies to a method of the subject's class, whatever its propagation is. */
     private static Optional<AnnotationModel> declaration(AnnotationUse annotationUse, MethodModel method) {
         List<ClassModel> types = new ArrayList<>(List.of(annotationUse.type()));
-        annotationUse.hierarchy()
+        annotationUse
+                .hierarchy()
                 .names()
                 .skip(1)
                 .forEach(each -> annotationUse.index().find(each).ifPresent(types::add));

@@ -1,11 +1,11 @@
 package dev.reknit.weaver.check.replay;
 
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Hierarchy;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.AnnotationUse;
-import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
@@ -94,7 +94,12 @@ final class HashOrder {
         for (MethodModel each : annotationUse.type().methods()) {
             if (each.name().equals("<init>")
                     && calls(
-                            new AnnotationUse(annotationUse.type(), each, null, annotationUse.annotation(), annotationUse.index()),
+                            new AnnotationUse(
+                                    annotationUse.type(),
+                                    each,
+                                    null,
+                                    annotationUse.annotation(),
+                                    annotationUse.index()),
                             TABLES,
                             Set.of("<init>"))) {
                 return true;

@@ -2,10 +2,10 @@ package dev.reknit.weaver.check.replay;
 
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.lock.LockNumbers;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.AnnotationUse;
 
 /** Validates uses of {@link dev.reknit.LeaderOnly}. */
 public final class LeaderOnlyCheck implements Check {

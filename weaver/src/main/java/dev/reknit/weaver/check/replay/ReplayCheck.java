@@ -3,10 +3,10 @@ package dev.reknit.weaver.check.replay;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.WeaveCode;
-import dev.reknit.weaver.check.ExternalResources;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.ExternalResources;
 import dev.reknit.weaver.check.NestTraversal;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.state.JournaledCheck;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassModel;
@@ -36,7 +36,8 @@ public final class ReplayCheck {
             StaticInputs.check(annotationUse, problems);
             HashOrder.check(annotationUse, problems);
             SaltedOrder.check(annotationUse, problems);
-            if (annotationUse.index()
+            if (annotationUse
+                    .index()
                     .annotation(annotationUse.type(), ReplicatedCheck.ANNOTATION)
                     .isEmpty()) {
                 warnOfOutside(annotationUse, problems);
@@ -107,7 +108,8 @@ public final class ReplayCheck {
         ClassModel found = type.getSort() == Type.OBJECT
                 ? annotationUse.index().find(type.getInternalName()).orElse(null)
                 : null;
-        return found != null && annotationUse.index().annotation(found, CHECKPOINTED).isPresent();
+        return found != null
+                && annotationUse.index().annotation(found, CHECKPOINTED).isPresent();
     }
 
     /**

@@ -1,10 +1,10 @@
 package dev.reknit.weaver.check.replay;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.ExternalResources;
-import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.NestTraversal;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.state.DurableCheck;
 import dev.reknit.weaver.check.state.JournaledCheck;
 import dev.reknit.weaver.check.state.State;
@@ -57,7 +57,8 @@ public final class ReplicatedCheck implements Check {
             if (each.has(Opcodes.ACC_SYNTHETIC) || each.isInitializer() || each.isStatic()) {
                 continue;
             }
-            AnnotationUse method = new AnnotationUse(type, each, null, annotationUse.annotation(), annotationUse.index());
+            AnnotationUse method =
+                    new AnnotationUse(type, each, null, annotationUse.annotation(), annotationUse.index());
             if (isJournaled(each)) {
                 checkJournaled(method, each, problems);
             } else if (!each.has(Opcodes.ACC_PRIVATE)) {
@@ -115,7 +116,8 @@ public final class ReplicatedCheck implements Check {
         for (Effect each : method.effects()) {
             MethodModel called = each.own() == null
                     ? null
-                    : annotationUse.type()
+                    : annotationUse
+                            .type()
                             .method(each.own().name(), each.own().descriptor())
                             .orElse(null);
             if (called != null && isJournaled(called) && !OBJECT_METHODS.contains(method.name())) {

@@ -1,9 +1,9 @@
 package dev.reknit.weaver.check.replay;
 
 import dev.reknit.runtime.event.WeaveCode;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.NestTraversal;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.Marks;
 import java.util.HashMap;
@@ -39,7 +39,9 @@ final class SaltedOrder {
         SaltedOrder order = new SaltedOrder(annotationUse);
         NestTraversal.methods(annotationUse)
                 .forEach((type, members) -> CodeUses.read(
-                        annotationUse.index(), type, member -> members.contains(member) ? order.new Iterations() : null));
+                        annotationUse.index(),
+                        type,
+                        member -> members.contains(member) ? order.new Iterations() : null));
         if (!order.found.isEmpty()) {
             problems.warning(
                     WeaveCode.REPLAY_ORDER_UNSTABLE,

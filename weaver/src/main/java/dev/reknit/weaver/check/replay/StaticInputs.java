@@ -1,10 +1,10 @@
 package dev.reknit.weaver.check.replay;
 
 import dev.reknit.runtime.event.WeaveCode;
-import dev.reknit.weaver.check.OtherThreads;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.NestTraversal;
+import dev.reknit.weaver.check.OtherThreads;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;

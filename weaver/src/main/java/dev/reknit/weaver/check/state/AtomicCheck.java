@@ -2,11 +2,11 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.Atomic;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
+import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.OtherThreads;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
-import dev.reknit.weaver.check.NestTraversal;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
@@ -33,7 +33,11 @@ public final class AtomicCheck implements Check {
         }
         if (annotationUse.annotation().number("lockTimeout") < 1) {
             problems.error(
-                    annotationUse, "lockTimeout", annotationUse.annotation().number("lockTimeout"), "1 or more", "is out of range");
+                    annotationUse,
+                    "lockTimeout",
+                    annotationUse.annotation().number("lockTimeout"),
+                    "1 or more",
+                    "is out of range");
         }
         Units.check(annotationUse, problems, "lockTimeoutUnit", List.of("lockTimeout"));
         checkNoOtherStatePolicy(annotationUse, method, problems);

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.check.state;
 
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.FieldModel;
@@ -71,10 +71,13 @@ public final class CheckpointedCheck implements Check {
                                     : "annotate a method that returns when the change is done"));
         }
         if (ofClass) {
-            annotationUse.index()
-                    .annotation(annotationUse.type(), annotationUse.annotation().written().descriptor())
-                    .ifPresent(each ->
-                            rejectObjectAttributes(annotationUse, each.annotation().values(), problems));
+            annotationUse
+                    .index()
+                    .annotation(
+                            annotationUse.type(),
+                            annotationUse.annotation().written().descriptor())
+                    .ifPresent(each -> rejectObjectAttributes(
+                            annotationUse, each.annotation().values(), problems));
             checkJournal(annotationUse, method, problems);
         } else {
             checkMethodAnnotation(annotationUse, method, problems);
@@ -120,7 +123,8 @@ public final class CheckpointedCheck implements Check {
      * Rejects an attribute that configures durable objects if a method's annotation or a rule sets it to a value other
      * than the class's value.
      */
-    private static void rejectObjectAttributes(AnnotationUse annotationUse, Map<String, Object> ofClass, Problems problems) {
+    private static void rejectObjectAttributes(
+            AnnotationUse annotationUse, Map<String, Object> ofClass, Problems problems) {
         for (String each : OBJECT_ATTRIBUTES) {
             if (annotationUse.annotation().isWritten(each)
                     && !annotationUse.annotation().value(each).equals(ofClass.get(each))) {
@@ -174,7 +178,8 @@ public final class CheckpointedCheck implements Check {
             Optional<AnnotationModel> mark = field.annotation(Type.getDescriptor(Ephemeral.class));
             if (mark.isPresent()) {
                 AnnotationValues ephemeral = new AnnotationValues(Ephemeral.class, mark.get());
-                AnnotationUse marked = new AnnotationUse(annotationUse.type(), null, field, ephemeral, annotationUse.index());
+                AnnotationUse marked =
+                        new AnnotationUse(annotationUse.type(), null, field, ephemeral, annotationUse.index());
                 if (Shape.fits(marked, problems)) {
                     new EphemeralCheck().check(marked, problems);
                 }

@@ -1,11 +1,11 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.FailureLists;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
@@ -169,6 +169,9 @@ public final class DurableCheck {
 
     /** Whether a class is durable, by its own annotation or that of a superclass. */
     public static boolean isDurable(AnnotationUse annotationUse) {
-        return annotationUse.index().annotation(annotationUse.type(), ANNOTATION).isPresent();
+        return annotationUse
+                .index()
+                .annotation(annotationUse.type(), ANNOTATION)
+                .isPresent();
     }
 }

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -16,13 +16,15 @@ public final class EphemeralCheck implements Check {
             checkSuperclasses(annotationUse, problems);
         } else if (field.isStatic()) {
             problems.warning(
-                    annotationUse, "has no effect on a static field, which is not part of an object's state; remove it");
+                    annotationUse,
+                    "has no effect on a static field, which is not part of an object's state; remove it");
         }
     }
 
     /** The code of a superclass that is woven as state would log the changes of its fields. */
     private static void checkSuperclasses(AnnotationUse annotationUse, Problems problems) {
-        Application application = Application.of(annotationUse.index(), annotationUse.type().name());
+        Application application =
+                Application.of(annotationUse.index(), annotationUse.type().name());
         for (ClassModel each : annotationUse.index().withSuperclasses(annotationUse.type())) {
             if (each != annotationUse.type()
                     && application.weaves(each)

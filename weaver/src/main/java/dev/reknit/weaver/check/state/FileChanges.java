@@ -1,9 +1,9 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.event.WeaveCode;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.NestTraversal;
+import dev.reknit.weaver.check.Problems;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -20,7 +20,11 @@ public final class FormerNamesCheck implements Check {
         for (String each : names) {
             if (each.isBlank() || each.chars().anyMatch(Character::isWhitespace)) {
                 problems.error(
-                        annotationUse, "value", each, "names as they were in the source", "is not a valid name; remove it");
+                        annotationUse,
+                        "value",
+                        each,
+                        "names as they were in the source",
+                        "is not a valid name; remove it");
             }
         }
         FieldModel field = annotationUse.field();
@@ -46,7 +50,8 @@ public final class FormerNamesCheck implements Check {
                 && !field.descriptor().equals("Ljava/lang/String;");
     }
 
-    private static void checkAgainst(FieldModel other, List<String> names, AnnotationUse annotationUse, Problems problems) {
+    private static void checkAgainst(
+            FieldModel other, List<String> names, AnnotationUse annotationUse, Problems problems) {
         List<String> taken = of(other.annotations());
         String both = names.stream()
                 .filter(each -> each.equals(other.name()) || taken.contains(each))

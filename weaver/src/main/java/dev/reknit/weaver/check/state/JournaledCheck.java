@@ -2,12 +2,12 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Lambdas;
-import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.NestTraversal;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
@@ -33,7 +33,8 @@ public final class JournaledCheck implements Check {
                             + " are in no store; annotate the class");
         }
         if (method.isStatic()) {
-            problems.error(annotationUse, "is static, so there is no object that it changes; make it an instance method");
+            problems.error(
+                    annotationUse, "is static, so there is no object that it changes; make it an instance method");
         }
         if (method.isAsynchronous()) {
             problems.error(
@@ -42,7 +43,12 @@ public final class JournaledCheck implements Check {
                             + " annotate a method that returns when the change is done");
         }
         if (annotationUse.annotation().number("version") < 1) {
-            problems.error(annotationUse, "version", annotationUse.annotation().number("version"), "1 or more", "is out of range");
+            problems.error(
+                    annotationUse,
+                    "version",
+                    annotationUse.annotation().number("version"),
+                    "1 or more",
+                    "is out of range");
         }
         checkNotCheckpointed(annotationUse, method, problems);
         if (annotationUse.annotation().flag("arguments")) {
@@ -122,8 +128,8 @@ public final class JournaledCheck implements Check {
         return !above.has(Opcodes.ACC_PRIVATE)
                 && annotationUse.hierarchy().classes().stream()
                         .takeWhile(each -> each != owner)
-                        .anyMatch(each ->
-                                new Declarations(each, annotationUse.index()).isImplementedBy(above, annotationUse.guarded()));
+                        .anyMatch(each -> new Declarations(each, annotationUse.index())
+                                .isImplementedBy(above, annotationUse.guarded()));
     }
 
     /** Returns the name and version of a method in the journal; empty for a bridge or an unannotated method. */

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
@@ -59,7 +59,8 @@ public final class KeyCheck implements Check {
             case Type.BYTE, Type.SHORT, Type.CHAR, Type.INT, Type.LONG -> true;
             case Type.OBJECT ->
                 CLASSES.contains(type.getInternalName())
-                        || annotationUse.index()
+                        || annotationUse
+                                .index()
                                 .find(type.getInternalName())
                                 .filter(each -> (each.access() & Opcodes.ACC_ENUM) != 0)
                                 .isPresent();

@@ -2,9 +2,9 @@ package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -65,11 +65,11 @@ public record MisusedMembers(AnnotationUse at, StateWrites writes, Problems prob
                 .stream()
                         .filter(application::has)
                         .flatMap(name -> at.index().find(name).stream())
-                        .filter(part ->
-                                !DurableCheck.isDurable(new AnnotationUse(part, null, null, at.annotation(), at.index()))
-                                        && !InjectedFields.isComponent(part)
-                                        && !at.index().ephemerals().includes(part.name())
-                                        && !new TypeVerdicts(at.types()).hasCodec(part.name()))
+                        .filter(part -> !DurableCheck.isDurable(
+                                        new AnnotationUse(part, null, null, at.annotation(), at.index()))
+                                && !InjectedFields.isComponent(part)
+                                && !at.index().ephemerals().includes(part.name())
+                                && !new TypeVerdicts(at.types()).hasCodec(part.name()))
                         .toList();
     }
 

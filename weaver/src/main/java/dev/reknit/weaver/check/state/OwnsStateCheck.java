@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.state;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.ClassModel;
 import net.bytebuddy.jar.asm.Opcodes;
 
@@ -14,7 +14,8 @@ public final class OwnsStateCheck implements Check {
     @Override
     public void check(AnnotationUse annotationUse, Problems problems) {
         if (annotationUse.type().isInterface()) {
-            problems.error(annotationUse, "is not inherited from an interface; annotate the class that holds the state");
+            problems.error(
+                    annotationUse, "is not inherited from an interface; annotate the class that holds the state");
         }
     }
 

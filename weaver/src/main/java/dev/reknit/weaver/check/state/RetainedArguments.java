@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.event.WeaveCode;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.InjectedFields;

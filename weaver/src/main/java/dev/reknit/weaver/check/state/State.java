@@ -36,6 +36,7 @@ public final class State {
     /** Returns whether a field may hold data; false if its declared type is a lock, a logger or the like. */
     public static boolean isData(FieldModel field) {
         String descriptor = field.descriptor();
-        return !descriptor.startsWith("L") || NonDataTypes.why(descriptor.substring(1, descriptor.length() - 1)) == null;
+        return !descriptor.startsWith("L")
+                || NonDataTypes.why(descriptor.substring(1, descriptor.length() - 1)) == null;
     }
 }

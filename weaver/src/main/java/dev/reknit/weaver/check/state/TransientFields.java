@@ -3,8 +3,8 @@ package dev.reknit.weaver.check.state;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.fields.FieldRole;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -40,8 +40,8 @@ public final class TransientFields {
                         .flatMap(each -> durable.index().find(each).stream())
                         .toList();
         for (ClassModel each : types) {
-            AnnotationUse part =
-                    new AnnotationUse(each, /* method= */ null, /* field= */ null, durable.annotation(), durable.index());
+            AnnotationUse part = new AnnotationUse(
+                    each, /* method= */ null, /* field= */ null, durable.annotation(), durable.index());
             Set<String> serialized = application.weaves(each) && !DurableCheck.isDurable(part)
                     ? serialized(each, durable.index())
                     : Set.of();

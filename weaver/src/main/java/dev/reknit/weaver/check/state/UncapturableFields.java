@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.encoding.types.Remedies;
-import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.ArrayList;

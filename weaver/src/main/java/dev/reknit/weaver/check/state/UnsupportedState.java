@@ -3,8 +3,8 @@ package dev.reknit.weaver.check.state;
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.state.CapturableTypes;
-import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Types;
 import dev.reknit.weaver.check.state.ConstructorCreations.Creation;
 import dev.reknit.weaver.model.ClassIndex;
@@ -95,7 +95,8 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
     }
 
     /** Adds the findings about the fields that the constructors of a class set to a lambda. */
-    private static void addLambdas(AnnotationUse durable, ClassModel type, ObstacleReport report, Collection<String> to) {
+    private static void addLambdas(
+            AnnotationUse durable, ClassModel type, ObstacleReport report, Collection<String> to) {
         boolean isDurable = durable.types().is(durable.type().name(), type.name());
         if (isDurable || !SerialForms.isOfLibrary(type, durable.type(), durable.index())) {
             for (String field : UnsaveableState.fieldsOf(type, isDurable, durable.index())) {

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.workflow;
 
 import dev.reknit.Workflow;
-import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;

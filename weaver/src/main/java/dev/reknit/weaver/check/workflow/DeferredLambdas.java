@@ -1,8 +1,8 @@
 package dev.reknit.weaver.check.workflow;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.WorkflowMethods;

@@ -1,9 +1,9 @@
 package dev.reknit.weaver.check.workflow;
 
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.CodeUses.Use;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.reknit.weaver.check.workflow;
 
 import dev.reknit.Step;
 import dev.reknit.Workflow;
-import dev.reknit.weaver.check.Hierarchy;
-import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.NestTraversal;
+import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.state.AtomicCheck;
 import dev.reknit.weaver.check.state.JournaledCheck;
 import dev.reknit.weaver.model.AnnotationModel;

@@ -3,11 +3,11 @@ package dev.reknit.weaver.check.workflow;
 import dev.reknit.Backoff;
 import dev.reknit.Retry;
 import dev.reknit.runtime.event.WeaveCode;
-import dev.reknit.weaver.check.MemberAccesses.Access;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.ExternalResources;
+import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Shape;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -87,8 +87,8 @@ final class WorkflowBodyCheck {
         AnnotationValues retry = new Declarations(step.type(), step.index())
                 .find(step.guarded(), Type.getDescriptor(Retry.class))
                 .map(each -> new AnnotationValues(Retry.class, each.annotation()))
-                .filter(each ->
-                        Shape.fits(new AnnotationUse(step.type(), step.method(), null, each, step.index()), new Problems()))
+                .filter(each -> Shape.fits(
+                        new AnnotationUse(step.type(), step.method(), null, each, step.index()), new Problems()))
                 .orElse(null);
         if (retry == null || retry.number("maxRetries") == 0) {
             return false;
@@ -222,7 +222,8 @@ final class WorkflowBodyCheck {
             }
             // ExternalResources.place names the external resource that a JDK call uses, and is empty if there is none.
             if (!each.use.isField()
-                    && !ExternalResources.place(each.use.owner(), each.use.name()).isEmpty()) {
+                    && !ExternalResources.place(each.use.owner(), each.use.name())
+                            .isEmpty()) {
                 problems.warning(
                         WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
                         annotationUse,

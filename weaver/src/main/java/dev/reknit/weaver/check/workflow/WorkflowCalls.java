@@ -1,9 +1,9 @@
 package dev.reknit.weaver.check.workflow;
 
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.MemberAccesses;
 import dev.reknit.weaver.check.MemberAccesses.Access;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;

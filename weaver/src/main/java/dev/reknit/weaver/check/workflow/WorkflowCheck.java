@@ -1,10 +1,10 @@
 package dev.reknit.weaver.check.workflow;
 
 import dev.reknit.runtime.config.Durations;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.model.MethodModel;
 import java.time.temporal.ChronoUnit;
@@ -40,7 +40,8 @@ public final class WorkflowCheck implements Check {
         for (String attribute : List.of("keep", "keepFailed")) {
             String keep = annotationUse.annotation().text(attribute);
             if (!isRetention(keep) && !(keep.isEmpty() && attribute.equals("keep"))) {
-                problems.error(annotationUse, attribute, keep, "a duration of 1s or more, such as 24h", "is out of range");
+                problems.error(
+                        annotationUse, attribute, keep, "a duration of 1s or more, such as 24h", "is out of range");
             }
         }
         long concurrency = annotationUse.annotation().number("concurrency");

@@ -2,12 +2,12 @@ package dev.reknit.weaver.check.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.WeaveResult;
+import dev.reknit.weaver.Weaver;
+import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Annotations;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.replay.ReplayCheck;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -143,7 +143,8 @@ class CasesTest {
         MethodModel method = type.method("delay", "()V").orElseThrow();
         Problems problems = new Problems();
 
-        Checks.check(new AnnotationUse(type, method, null, uses(method.annotations()).get(0), INDEX), problems);
+        Checks.check(
+                new AnnotationUse(type, method, null, uses(method.annotations()).get(0), INDEX), problems);
 
         assertThat(problems.all())
                 .extracting(Problem::line)

@@ -244,7 +244,8 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
                             && advisor.getPointcut().getMethodMatcher().matches(called, target))
                     .map(Advisor::getAdvice)
                     .toList();
-            if (others.stream().anyMatch(each -> AdviceChain.is(each, TRANSACTION)) && registerStep(method, annotationLookup)) {
+            if (others.stream().anyMatch(each -> AdviceChain.is(each, TRANSACTION))
+                    && registerStep(method, annotationLookup)) {
                 return true;
             }
             boolean transactional = others.stream().anyMatch(PolicyAdvisor.this::beginsTransaction);

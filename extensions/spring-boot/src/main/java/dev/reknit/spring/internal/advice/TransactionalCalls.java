@@ -186,8 +186,10 @@ final class TransactionalCalls implements ContainerTransactions {
         boolean repeated = TransactionalAttempt.isRepeated(annotationLookup::annotation);
         boolean own = perAttempt && annotationLookup.isWoven();
         TimeoutMode mode = blockingMode(method, annotationLookup);
-        boolean begins =
-                own && (repeated || mode != null) && BEGINNING.contains(propagation) && canBegin(method, annotationLookup);
+        boolean begins = own
+                && (repeated || mode != null)
+                && BEGINNING.contains(propagation)
+                && canBegin(method, annotationLookup);
         methods.putIfAbsent(
                 new MethodClassKey(method, type),
                 new Transactional(

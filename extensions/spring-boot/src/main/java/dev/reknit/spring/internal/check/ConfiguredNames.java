@@ -131,8 +131,8 @@ public final class ConfiguredNames {
         return Environment.system().configuration().policies().all().values().stream()
                 .filter(each -> policy.isEmpty() || each.getSimpleName().equals(policy))
                 .flatMap(each -> ApplicationClasses.methods(type)
-                        .<Annotation>flatMap(
-                                method -> Stream.ofNullable(AnnotationLookup.of(method).annotation(each))))
+                        .<Annotation>flatMap(method ->
+                                Stream.ofNullable(AnnotationLookup.of(method).annotation(each))))
                 .flatMap(each -> Stream.ofNullable(AnnotationUtils.getValue(each, "name")))
                 .map(String::valueOf);
     }
@@ -162,8 +162,8 @@ public final class ConfiguredNames {
         return Stream.concat(
                         Stream.ofNullable(AnnotationUtils.findAnnotation(type, Configured.class)),
                         ApplicationClasses.methods(type)
-                                .flatMap(each ->
-                                        Stream.ofNullable(AnnotationLookup.of(each).annotation(Configured.class))))
+                                .flatMap(each -> Stream.ofNullable(
+                                        AnnotationLookup.of(each).annotation(Configured.class))))
                 .map(Configured::value);
     }
 }

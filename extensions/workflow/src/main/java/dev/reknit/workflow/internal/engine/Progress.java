@@ -2,7 +2,6 @@ package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.workflow.RunProgress;
 import dev.reknit.workflow.RunProgress.Activity;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
@@ -10,6 +9,7 @@ import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;

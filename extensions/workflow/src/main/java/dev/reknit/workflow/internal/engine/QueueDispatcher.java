@@ -2,15 +2,15 @@ package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.FencedException;
-import dev.reknit.workflow.internal.store.RunStore;
-import dev.reknit.workflow.internal.store.RunStore.Address;
-import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.WorkflowVersion;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Address;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

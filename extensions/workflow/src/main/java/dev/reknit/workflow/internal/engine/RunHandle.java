@@ -11,11 +11,8 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.StepFailedException;
 import dev.reknit.workflow.WorkflowException;
 import dev.reknit.workflow.WorkflowRun;
-import dev.reknit.workflow.internal.operator.Operations;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.operator.WorkflowsMXBean.Action;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.RunEnding;
 import dev.reknit.workflow.internal.execution.RunOwner;
@@ -23,10 +20,13 @@ import dev.reknit.workflow.internal.execution.TestSupport;
 import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.operator.StepCompletion;
+import dev.reknit.workflow.internal.operator.WorkflowsMXBean.Action;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.values.Failures;
 import dev.reknit.workflow.internal.values.Misuses;
 import dev.reknit.workflow.internal.values.Values;
@@ -72,7 +72,8 @@ public final class RunHandle implements WorkflowRun {
         this(engine, engine.served.get(run.workflow()), run, null);
     }
 
-    private RunHandle(Engine engine, @Nullable ServedWorkflow served, StoredRun run, Execution.@Nullable Outcome known) {
+    private RunHandle(
+            Engine engine, @Nullable ServedWorkflow served, StoredRun run, Execution.@Nullable Outcome known) {
         this.engine = engine;
         this.served = served;
         this.run = run;

@@ -1,15 +1,15 @@
 package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.store.RunStore;
-import dev.reknit.workflow.internal.store.RunStore.Count;
-import dev.reknit.workflow.internal.store.RunStore.SlowStep;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.ChildRetention;
 import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.operator.Monitoring;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Count;
+import dev.reknit.workflow.internal.store.RunStore.SlowStep;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

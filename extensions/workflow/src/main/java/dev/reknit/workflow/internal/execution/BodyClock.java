@@ -1,10 +1,10 @@
 package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.journal.commands.WorkflowBody;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.history.Replay;
+import dev.reknit.workflow.internal.store.RunStore;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.ChildRuns.Child;
 import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,8 +2,6 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.Workflows;
-import dev.reknit.workflow.internal.store.RunStore;
-import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
@@ -14,6 +12,8 @@ import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.Replies;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.operator.RecordedValues;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.values.TraceContexts;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package dev.reknit.workflow.internal.execution;
 
+import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.store.RunStore.Address;
 import dev.reknit.workflow.internal.store.RunStore.Feed;
 import dev.reknit.workflow.internal.store.RunStore.Inbox;
 import dev.reknit.workflow.internal.store.RunStore.Message;
-import dev.reknit.workflow.internal.StoredRun;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;

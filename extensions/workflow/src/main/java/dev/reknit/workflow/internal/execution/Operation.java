@@ -67,7 +67,8 @@ public final class Operation {
         label = method.getDeclaringClass().getSimpleName() + "." + method.getName();
         workflow = annotationLookup.annotation(Workflow.class);
         step = annotationLookup.annotation(Step.class);
-        atomic = annotationLookup.annotation(Atomic.class) != null || annotationLookup.annotation(Journaled.class) != null;
+        atomic = annotationLookup.annotation(Atomic.class) != null
+                || annotationLookup.annotation(Journaled.class) != null;
         Retry retry = annotationLookup.annotation(Retry.class);
         if (atomic
                 && method.getReturnType() != void.class

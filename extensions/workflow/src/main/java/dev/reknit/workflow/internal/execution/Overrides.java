@@ -40,7 +40,8 @@ public final class Overrides {
     /** Returns the method that a call of a step reaches in a class. Refuses an override that is not a step. */
     static Method resolve(Method step, Class<?> type) {
         Method target = TARGETS.get(type).computeIfAbsent(step, any -> target(step, type));
-        if (!target.equals(step) && !(isStep(target) && AnnotationLookup.of(target).isWoven())) {
+        if (!target.equals(step)
+                && !(isStep(target) && AnnotationLookup.of(target).isWoven())) {
             throw new RefusedCallException(target + " overrides a step or undo method, but is not woven as a @Step,"
                     + " so it would not be recorded. Weave its class with Reknit's build plugin or agent");
         }
@@ -90,7 +91,8 @@ public final class Overrides {
                                 .getPackageName()
                                 .equals(inherited.getDeclaringClass().getPackageName()))
                 && (Arrays.equals(method.getParameterTypes(), inherited.getParameterTypes())
-                        || AnnotationLookup.parameters(method, type).equals(AnnotationLookup.parameters(inherited, type)));
+                        || AnnotationLookup.parameters(method, type)
+                                .equals(AnnotationLookup.parameters(inherited, type)));
     }
 
     private static Method moreSpecific(Method first, Method later) {

@@ -2,9 +2,9 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -297,7 +297,8 @@ public final class StepCall implements DurableAttempts {
 
     private boolean isBug(StoredRecord record) {
         return record.kind() == Kind.FAILURE
-                && execution.bugClassifier.isRepeatedByRetry(position, (Throwable) Objects.requireNonNull(decode(record)));
+                && execution.bugClassifier.isRepeatedByRetry(
+                        position, (Throwable) Objects.requireNonNull(decode(record)));
     }
 
     private void countFailedAttempt(StoredRecord attempt) {

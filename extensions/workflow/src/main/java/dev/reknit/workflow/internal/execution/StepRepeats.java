@@ -2,10 +2,10 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.internal.TransactionFailures.Origin;
 import dev.reknit.runtime.internal.TransactionFailures.Reason;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.internal.store.CommitFailures;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

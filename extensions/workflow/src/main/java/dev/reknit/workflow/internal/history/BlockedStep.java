@@ -1,9 +1,9 @@
 package dev.reknit.workflow.internal.history;
 
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.values.FailureReport;
 import dev.reknit.workflow.internal.values.Fingerprint;
 import dev.reknit.workflow.internal.values.Values;

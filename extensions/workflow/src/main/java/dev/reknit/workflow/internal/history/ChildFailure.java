@@ -1,11 +1,11 @@
 package dev.reknit.workflow.internal.history;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,10 +1,10 @@
 package dev.reknit.workflow.internal.history;
 
-import dev.reknit.workflow.internal.store.RunStore;
-import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.store.RunStore;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;

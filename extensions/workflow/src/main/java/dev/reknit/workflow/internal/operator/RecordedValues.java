@@ -1,14 +1,14 @@
 package dev.reknit.workflow.internal.operator;
 
-import dev.reknit.workflow.internal.store.RunReader.Pending;
-import dev.reknit.workflow.internal.store.RunReader.Recorded;
-import dev.reknit.workflow.internal.store.RunStore.Address;
-import dev.reknit.workflow.internal.store.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.store.RunReader.Pending;
+import dev.reknit.workflow.internal.store.RunReader.Recorded;
+import dev.reknit.workflow.internal.store.RunStore.Address;
+import dev.reknit.workflow.internal.store.RunStore.Message;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

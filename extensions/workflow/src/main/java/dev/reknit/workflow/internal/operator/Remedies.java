@@ -2,13 +2,13 @@ package dev.reknit.workflow.internal.operator;
 
 import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.store.RunReader.Remedy;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.store.RunReader.Remedy;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.util.ArrayList;
 import java.util.List;

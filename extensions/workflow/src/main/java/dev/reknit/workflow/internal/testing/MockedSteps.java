@@ -125,7 +125,8 @@ public final class MockedSteps implements TestSupport.Mocks {
         noteIfUnreplayed(step, method);
         // Like a real step, a failed one needs no compensation if its changes would have been rolled back.
         boolean isRolledBack = outcome.failure() != null
-                && (annotationLookup.annotation(Atomic.class) != null || annotationLookup.annotation(Journaled.class) != null);
+                && (annotationLookup.annotation(Atomic.class) != null
+                        || annotationLookup.annotation(Journaled.class) != null);
         if (!step.undo().isEmpty() && !isRolledBack) {
             registerUndo(mock, Overrides.findUndo(method, step.undo()), arguments, outcome);
         }

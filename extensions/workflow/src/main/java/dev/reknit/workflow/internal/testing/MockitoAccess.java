@@ -90,7 +90,8 @@ final class MockitoAccess {
     }
 
     private static boolean isFinalStep(Method method) {
-        return Modifier.isFinal(method.getModifiers()) && AnnotationLookup.of(method).annotation(Step.class) != null;
+        return Modifier.isFinal(method.getModifiers())
+                && AnnotationLookup.of(method).annotation(Step.class) != null;
     }
 
     /** Implements Mockito's own {@code Answer}, whose only argument is the invocation. */

@@ -2,12 +2,12 @@ package dev.reknit.workflow.internal.values;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
-import dev.reknit.runtime.encoding.types.Saveable;
-import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.codecs.JdkCodecs;
@@ -254,8 +254,9 @@ final class ArgumentParts {
             long hash = Fingerprint.of(one(object)).value();
             Consumer<@Nullable Object[]> write = all -> {
                 Object copy = Objects.requireNonNull(all[0]);
-                SavedContents<?, ?> next = saved.with(Objects.requireNonNull(
-                        Objects.requireNonNull(SavedContents.read(codec, copy, true)).contents()));
+                SavedContents<?, ?> next =
+                        saved.with(Objects.requireNonNull(Objects.requireNonNull(SavedContents.read(codec, copy, true))
+                                .contents()));
                 next.write();
                 if (copy == object || next.failure() != null) {
                     throw new IllegalStateException("a " + object.getClass().getName() + " cannot be restored");

@@ -2,9 +2,9 @@ package dev.reknit.workflow.internal.values;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.StateTypes;
-import dev.reknit.runtime.encoding.types.Instances;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;

@@ -2,11 +2,11 @@ package dev.reknit.workflow.internal.values;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
-import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.StateCodec;
-import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.types.ArraySerializer;
 import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.workflow.internal.StoredRecord;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;

@@ -1,8 +1,8 @@
 package dev.reknit.workflow.internal.values;
 
 import dev.reknit.runtime.encoding.read.CallDecoding;
-import dev.reknit.runtime.encoding.write.CallEncoding;
 import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.encoding.write.CallEncoding;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

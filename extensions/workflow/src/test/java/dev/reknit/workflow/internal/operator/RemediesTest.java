@@ -3,9 +3,9 @@ package dev.reknit.workflow.internal.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.store.RunReader.Remedy;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
+import dev.reknit.workflow.internal.store.RunReader.Remedy;
 import dev.reknit.workflow.internal.store.RunReason;
 import java.util.List;
 import org.junit.jupiter.api.Test;

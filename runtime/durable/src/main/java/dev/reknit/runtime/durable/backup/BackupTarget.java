@@ -71,8 +71,7 @@ public final class BackupTarget {
     }
 
     /** Opens the repository itself for reading; null if its folder does not exist yet. */
-    public @Nullable
-    Folder readIfExists() throws IOException {
+    public @Nullable Folder readIfExists() throws IOException {
         Path path = path();
         if (path != null) {
             return Files.isDirectory(path) ? new ReadOnlyFolder(path) : null;

@@ -2,12 +2,12 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.journal.commands.JournalGate.JournaledCall;
-import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.ChangeTracker;
+import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.changes;
 
-import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.encoding.write.NumberSet;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;

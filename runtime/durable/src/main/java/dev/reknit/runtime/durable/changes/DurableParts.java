@@ -2,11 +2,11 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.context.StoreContext;
-import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.commands.JournalOwner;
 import dev.reknit.runtime.state.CopyRules;

@@ -5,8 +5,8 @@ import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.encoding.write.GraphEncoding;
-import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.write.GraphWalk;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
@@ -188,7 +188,9 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Returns whether the object is closed, and a part is no longer in its state. */
     private boolean isOutsideClosedState(Object part) {
         Object self = isClosed() && !object().reloads() ? object().object() : null;
-        if (self == null || !(part instanceof Marked marked) || !table.changeTracker().keeps(marked)) {
+        if (self == null
+                || !(part instanceof Marked marked)
+                || !table.changeTracker().keeps(marked)) {
             return false;
         }
         if (isDeleted) {

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.check;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackCursor;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.store.DirectAccess;
@@ -10,8 +10,8 @@ import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreCorruptException;
-import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.StoreVerification;
+import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 import java.util.HashSet;
 import java.util.List;
@@ -68,7 +68,8 @@ final class ReadOnlyStore implements AutoCloseable {
         Flaw before = null;
         for (int i = 1; ; i++) {
             StoreView view = StoreView.of(ForwardingFolder.borrow(folder), keys);
-            Flaw damage = Stream.concat(Stream.ofNullable(view.flaw()), StoreVerification.of(folder, keys).flaws().stream())
+            Flaw damage = Stream.concat(
+                            Stream.ofNullable(view.flaw()), StoreVerification.of(folder, keys).flaws().stream())
                     .filter(each -> each.kind() == Flaw.Kind.DAMAGED)
                     .findFirst()
                     .orElse(null);

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.check;
 
 import dev.reknit.StateRecoveryException;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.format.ObjectSource;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
 import dev.reknit.runtime.store.Folder;

@@ -2,12 +2,12 @@ package dev.reknit.runtime.durable.check;
 
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
 import dev.reknit.runtime.encoding.read.ReadDifferences;

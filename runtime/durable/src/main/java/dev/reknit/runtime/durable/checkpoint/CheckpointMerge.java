@@ -1,10 +1,10 @@
 package dev.reknit.runtime.durable.checkpoint;
 
-import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StoreContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.encoding.stored.GraphMerge;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.store.Snapshot;

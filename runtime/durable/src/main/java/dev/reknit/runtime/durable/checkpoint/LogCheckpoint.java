@@ -2,8 +2,8 @@ package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.durable.changes.CheckpointView;
 import dev.reknit.runtime.durable.commit.CallJournal;
-import dev.reknit.runtime.durable.context.ObjectMetrics;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectMetrics;
 
 /**
  * Checkpoints a small keyed object without giving it a file of its own. It appends the changes that the journal lacks,

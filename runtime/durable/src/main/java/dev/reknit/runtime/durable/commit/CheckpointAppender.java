@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.commit;
 
-import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.journal.ObjectLog;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.state.ReadDurability;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.ReadDurability;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
@@ -75,7 +75,9 @@ public final class EarlyReads {
     /** Called before an outermost call or a transaction releases the lock. Arranges its wait, or reports its read. */
     public void leaving(ReadDurability readDurability, @Nullable Site site) {
         // A journaled call is as durable as its own record, and a void method that changes the object is a write.
-        boolean isWrite = holderHasAppended || readDurability == ReadDurability.JOURNALED || (readDurability == ReadDurability.VOID && holderChanged);
+        boolean isWrite = holderHasAppended
+                || readDurability == ReadDurability.JOURNALED
+                || (readDurability == ReadDurability.VOID && holderChanged);
         holderHasAppended = false;
         holderChanged = false;
         holderIsDurableCall = false;

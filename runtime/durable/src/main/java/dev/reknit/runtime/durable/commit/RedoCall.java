@@ -2,12 +2,12 @@ package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.context.ObjectContext;
-import dev.reknit.runtime.encoding.write.CallEncoding;
 import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.CallEncoding;
+import dev.reknit.runtime.journal.StoredArguments;
 import dev.reknit.runtime.journal.commands.JournalGate;
 import dev.reknit.runtime.journal.records.JournaledMethod;
-import dev.reknit.runtime.journal.StoredArguments;
 import dev.reknit.runtime.state.RedoListener;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;

@@ -9,9 +9,9 @@ import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.event.AtomicEvent;
+import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Undo;
@@ -328,7 +328,8 @@ public final class TransactionChanges implements ChangedObjects {
     private boolean isImmutableAndForeign(Object object) {
         ChangeTracker tracker = ChangeTracker.of(object);
         return tracker != null
-                && (!byTracker.containsKey(tracker) || !ChangeTracker.sharing(object).isEmpty())
+                && (!byTracker.containsKey(tracker)
+                        || !ChangeTracker.sharing(object).isEmpty())
                 && !InstanceLock.isDurable(object)
                 && FixedObjects.isFixed(object);
     }
@@ -411,7 +412,8 @@ public final class TransactionChanges implements ChangedObjects {
      * @param unsearched the objects that once contained the part; this method removes the locked ones
      * @throws RefusedCallException if two of them contain the part
      */
-    private @Nullable CallJournal searchLocked(Object part, @Nullable CommitView lastOwner, List<ChangeTracker> unsearched) {
+    private @Nullable CallJournal searchLocked(
+            Object part, @Nullable CommitView lastOwner, List<ChangeTracker> unsearched) {
         // The unit may be moving the part out of an owner that is closed, into any locked object.
         boolean searchesAll = lastOwner != null && lastOwner.isClosed();
         CallJournal found = null;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.compaction;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.changes.LogVolume;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.ObjectCompaction;
@@ -8,6 +7,7 @@ import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackCursor;
 import dev.reknit.runtime.durable.pack.PackEntry;

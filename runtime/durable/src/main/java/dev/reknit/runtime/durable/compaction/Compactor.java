@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.compaction;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.ObjectContext;
@@ -9,6 +8,7 @@ import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackErasure;
 import dev.reknit.runtime.durable.pack.Packs;

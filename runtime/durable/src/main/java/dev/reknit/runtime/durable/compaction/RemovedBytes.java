@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.compaction;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackEntry;
 import dev.reknit.runtime.durable.pack.PackLeases;

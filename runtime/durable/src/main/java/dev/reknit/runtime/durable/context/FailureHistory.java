@@ -2,8 +2,8 @@ package dev.reknit.runtime.durable.context;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.durable.pack.CheckpointHeader;
-import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.time.Clock;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.CrossProcessLock;
+import dev.reknit.runtime.state.InstanceLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

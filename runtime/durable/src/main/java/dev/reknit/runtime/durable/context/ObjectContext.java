@@ -2,10 +2,10 @@ package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.types.StateTypes;
-import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.ObjectLog;
-import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.state.CrossProcessLock;
+import dev.reknit.runtime.state.InstanceLock;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.CheckpointIndex;
 import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.ExitHook;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.format;
 
-import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordSource;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;

@@ -1,11 +1,11 @@
 package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.pack.CheckpointHeader;
-import dev.reknit.runtime.encoding.stored.GraphMerge;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.stored.GraphMerge;
 import dev.reknit.runtime.journal.records.CommitRecord;
-import dev.reknit.runtime.journal.records.LoggedPart;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.LoggedPart;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

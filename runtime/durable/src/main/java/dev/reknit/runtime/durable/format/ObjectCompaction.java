@@ -2,12 +2,12 @@ package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackedObject;
-import dev.reknit.runtime.encoding.stored.GraphMerge;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.journal.records.CommitRecord;
+import dev.reknit.runtime.encoding.stored.GraphMerge;
 import dev.reknit.runtime.journal.LoggedObject;
-import dev.reknit.runtime.journal.records.RecordType;
+import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import java.nio.ByteBuffer;

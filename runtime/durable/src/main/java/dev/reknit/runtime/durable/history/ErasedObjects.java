@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.RecordErasure;
 import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackErasure;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.journal.records.Declaration;

@@ -1,18 +1,18 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.pack.CheckpointHeader;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
 import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.journal.records.CommitRecord;
 import dev.reknit.runtime.journal.records.Declaration;
+import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.journal.records.LoggedPart;
 import dev.reknit.runtime.journal.records.TransactionRecord;
-import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;

@@ -1,16 +1,16 @@
 package dev.reknit.runtime.durable.history;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.durable.pack.CheckpointHeader;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
-import dev.reknit.runtime.journal.commands.Journal;
-import dev.reknit.runtime.journal.records.JournaledMethods;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.commands.Journal;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.JournaledMethods;
 import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.journal.records.TransactionRecord;
-import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.KeyProvider;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.history;
 
+import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.pack.Identity;
-import dev.reknit.runtime.durable.format.RecoveryRule;
 import dev.reknit.runtime.journal.records.JournalRecord;
 import dev.reknit.runtime.store.Store;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.records.CommitRecord;
-import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.StoreException;
 import java.time.Instant;
 import java.util.LinkedHashMap;

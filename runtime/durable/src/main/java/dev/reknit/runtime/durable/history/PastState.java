@@ -1,12 +1,12 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.LoggedState;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.records.CommitRecord;
-import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

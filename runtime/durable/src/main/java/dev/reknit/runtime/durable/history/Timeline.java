@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.records.CommitRecord;

@@ -1,16 +1,16 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.pack.CheckpointHeader;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
 import dev.reknit.runtime.durable.format.EncodedRecords;
 import dev.reknit.runtime.durable.format.ObjectCompaction;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.stored.GraphMerge;
-import dev.reknit.runtime.journal.commands.Journal;
-import dev.reknit.runtime.journal.records.JournaledMethods;
 import dev.reknit.runtime.journal.LogIndex;
-import dev.reknit.runtime.journal.records.RecordType;
+import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.JournaledMethods;
+import dev.reknit.runtime.journal.records.RecordType;
 import dev.reknit.runtime.store.Store;
 import java.lang.invoke.MethodHandles;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.TransactionIndex;
-import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;

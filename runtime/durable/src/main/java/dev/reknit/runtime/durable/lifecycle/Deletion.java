@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.DirectoryItem;
 import dev.reknit.runtime.durable.format.RecordErasure;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.records.Declaration;
 import dev.reknit.runtime.journal.records.JournalRecord;

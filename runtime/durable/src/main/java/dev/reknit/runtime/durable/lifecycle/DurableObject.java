@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.changes.ClosedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
@@ -10,9 +9,10 @@ import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.types.StateTypes;
-import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.journal.ObjectLog;
+import dev.reknit.runtime.journal.commands.Journal;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;

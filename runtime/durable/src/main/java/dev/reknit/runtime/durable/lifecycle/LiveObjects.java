@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.format.FormerNameResolver;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import java.util.Objects;

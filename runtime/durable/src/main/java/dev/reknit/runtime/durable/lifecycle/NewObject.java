@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.pack.Identity;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

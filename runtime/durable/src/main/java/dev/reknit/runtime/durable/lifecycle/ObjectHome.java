@@ -2,8 +2,8 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.pack.Identity;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.commit.InDoubtTransaction;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.durable.context.StoreExtension;
+import dev.reknit.runtime.durable.pack.Identity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.StateRecoveryException;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectState;
+import dev.reknit.runtime.durable.pack.Identity;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;

@@ -2,7 +2,6 @@ package dev.reknit.runtime.durable.registry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.commands.CommandJournal;
 import dev.reknit.runtime.durable.commands.ReplayHazards;
@@ -18,6 +17,7 @@ import dev.reknit.runtime.durable.lifecycle.NotDurableClasses;
 import dev.reknit.runtime.durable.lifecycle.ObjectHome;
 import dev.reknit.runtime.durable.lifecycle.StoreHome;
 import dev.reknit.runtime.durable.outbox.OutboxExtension;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.replica.DurableTransfer;
 import dev.reknit.runtime.durable.replica.ReplicaSet;
 import dev.reknit.runtime.durable.replica.StandIn;

@@ -2,9 +2,8 @@ package dev.reknit.runtime.durable.registry;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.durable.pack.Identity;
-import dev.reknit.runtime.durable.commit.ReadSet;
 import dev.reknit.runtime.durable.commit.OuterTransactionScope;
+import dev.reknit.runtime.durable.commit.ReadSet;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.KeyConstructors;
@@ -14,6 +13,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.ObjectHome;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
 import dev.reknit.runtime.durable.outbox.OutboxSweep;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.commands.JournalOwner;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;

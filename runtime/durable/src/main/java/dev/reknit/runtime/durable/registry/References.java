@@ -2,13 +2,13 @@ package dev.reknit.runtime.durable.registry;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
-import dev.reknit.runtime.encoding.types.StateOwners;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.types.StateOwners;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import org.jspecify.annotations.Nullable;

@@ -5,8 +5,8 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.redundancy.Aligned;
 import dev.reknit.runtime.redundancy.ReplicaPool;
-import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.ChangeTracker;
+import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -151,7 +151,8 @@ final class ReplicaAlignment {
         log.changedSince(from, new ChangedObjects() {
             @Override
             public void changed(Object object) {
-                ChangeTracker tracker = ChangeTracker.of(object); // Identifies the durable object of which this is a part.
+                ChangeTracker tracker =
+                        ChangeTracker.of(object); // Identifies the durable object of which this is a part.
                 if (tracker != null) {
                     boolean isOfPrimary = tracker == durable.unsaved().table().changeTracker();
                     found[0] |= isOfPrimary == ofPrimary;

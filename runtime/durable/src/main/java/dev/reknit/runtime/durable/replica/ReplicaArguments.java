@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.replica;
 
-import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.encoding.read.ValueCopier;
+import dev.reknit.runtime.encoding.types.Saveable;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -473,7 +473,8 @@ final class ReplicaCall {
         }
         // The commit of a transaction, or of an enclosing call on the object, may include changes that were not
         // repeated.
-        boolean commitsOnlyThisCall = log.transaction() == null && durable.lock().getHoldCount() == 1;
+        boolean commitsOnlyThisCall =
+                log.transaction() == null && durable.lock().getHoldCount() == 1;
         drift().repeated(commitsOnlyThisCall);
         REPEATED.addTo(log, durable); // A later rollback marks the primary as diverged.
     }

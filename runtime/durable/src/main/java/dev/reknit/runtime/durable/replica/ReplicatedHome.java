@@ -1,18 +1,18 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.Activation;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
-import dev.reknit.runtime.durable.lifecycle.ReachabilityCheck;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.NewObject;
 import dev.reknit.runtime.durable.lifecycle.ObjectAssembly;
 import dev.reknit.runtime.durable.lifecycle.ObjectHome;
 import dev.reknit.runtime.durable.lifecycle.OtherStores;
+import dev.reknit.runtime.durable.lifecycle.ReachabilityCheck;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;

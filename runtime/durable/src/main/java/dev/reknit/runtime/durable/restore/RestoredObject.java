@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.restore;
 
 import dev.reknit.OnDivergence;
-import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.commit.CheckpointAppender;
@@ -10,9 +9,10 @@ import dev.reknit.runtime.durable.history.PastState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.outbox.OutboxFields;
+import dev.reknit.runtime.durable.pack.CheckpointHeader;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
-import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.records.TransactionRecord;

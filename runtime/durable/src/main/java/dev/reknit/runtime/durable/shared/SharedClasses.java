@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.shared;
 
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.format.RootDescriptor;
 import dev.reknit.runtime.durable.format.StoreIndex;
 import dev.reknit.runtime.durable.format.StoredClasses;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;

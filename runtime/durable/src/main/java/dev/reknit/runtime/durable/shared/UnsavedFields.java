@@ -2,13 +2,13 @@ package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.durable.Outbox;
-import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
-import dev.reknit.runtime.encoding.types.StateReader;
-import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CopyRules;
@@ -57,7 +57,9 @@ final class UnsavedFields {
 
     private UnsavedFields(Class<?> type) {
         this.type = type;
-        for (Class<?> each = GeneratedClasses.bean(type); AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
+        for (Class<?> each = GeneratedClasses.bean(type);
+                AfterRecoveryStep.hasSavedFields(each);
+                each = each.getSuperclass()) {
             Instances.fieldsOf(each).forEach(this::add);
         }
     }

@@ -1,18 +1,18 @@
 package dev.reknit.runtime.encoding.compare;
 
+import dev.reknit.runtime.encoding.compare.PartReader.Bits;
+import dev.reknit.runtime.encoding.compare.PartReader.Part;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
+import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.write.GraphEncoding;
 import dev.reknit.runtime.encoding.write.Keys;
 import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.encoding.compare.PartReader.Bits;
-import dev.reknit.runtime.encoding.compare.PartReader.Part;
-import dev.reknit.runtime.encoding.types.FormSerializer;
-import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import java.lang.reflect.Array;

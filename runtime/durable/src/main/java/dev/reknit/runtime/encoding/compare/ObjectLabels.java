@@ -1,10 +1,8 @@
 package dev.reknit.runtime.encoding.compare;
 
-import dev.reknit.runtime.encoding.read.GraphDecoding;
-import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.encoding.types.StateOwner;
 import dev.reknit.runtime.encoding.compare.PartReader.Bits;
 import dev.reknit.runtime.encoding.compare.PartReader.Part;
+import dev.reknit.runtime.encoding.read.GraphDecoding;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -12,6 +10,8 @@ import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateOwner;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.reflect.Array;

@@ -1,7 +1,5 @@
 package dev.reknit.runtime.encoding.compare;
 
-import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
@@ -11,6 +9,8 @@ import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.Digest;
 import java.util.ArrayList;
 import java.util.Collection;

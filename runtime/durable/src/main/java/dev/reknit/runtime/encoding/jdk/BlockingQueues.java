@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.jdk;
 
-import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer.Basis;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.state.collections.ViewAccess;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.jdk;
 
+import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
-import dev.reknit.runtime.encoding.serializer.Serializer;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Calendar;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.encoding.jdk;
 
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
+import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.types.ConstructorValues;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
-import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
-import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.state.collections.ViewAccess;
 import java.lang.invoke.SerializedLambda;
 import java.util.Collections;

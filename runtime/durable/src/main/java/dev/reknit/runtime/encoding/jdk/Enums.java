@@ -1,9 +1,9 @@
 package dev.reknit.runtime.encoding.jdk;
 
-import dev.reknit.runtime.encoding.types.StateReader;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer.Basis;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.collections.TrackedEnumMap;
 import java.io.IOException;
 import java.io.ObjectOutputStream;

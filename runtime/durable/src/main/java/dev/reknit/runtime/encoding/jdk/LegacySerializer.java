@@ -1,10 +1,10 @@
 package dev.reknit.runtime.encoding.jdk;
 
-import dev.reknit.runtime.encoding.types.StateReader;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.YearMonth;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.encoding.jdk;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.types.StateReader;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer.Basis;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.collections.ViewAccess;
 import java.math.MathContext;
 import java.net.Inet4Address;

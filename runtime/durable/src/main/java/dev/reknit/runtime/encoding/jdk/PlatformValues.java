@@ -1,9 +1,9 @@
 package dev.reknit.runtime.encoding.jdk;
 
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
-import dev.reknit.runtime.encoding.serializer.Serializer;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.encoding.jdk;
 
-import dev.reknit.runtime.encoding.types.StateReader;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import java.io.File;
 import java.math.BigDecimal;
 import java.math.BigInteger;

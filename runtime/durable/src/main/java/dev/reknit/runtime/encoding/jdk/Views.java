@@ -1,12 +1,12 @@
 package dev.reknit.runtime.encoding.jdk;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.reknit.runtime.encoding.types.StateReader;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.collections.ViewAccess;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;

@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.BuiltIn;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.jdk.LegacySerializer;
@@ -15,6 +14,7 @@ import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.state.VerificationMode;
 import java.lang.reflect.Field;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
@@ -11,6 +10,7 @@ import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.ChangedFields;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
 import dev.reknit.runtime.state.collections.TrackedCopyOnWriteArrayList;
 import dev.reknit.runtime.state.collections.TrackedCopyOnWriteArraySet;

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
@@ -22,6 +21,7 @@ import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;

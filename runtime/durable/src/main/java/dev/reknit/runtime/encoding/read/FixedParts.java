@@ -1,19 +1,19 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.types.FieldMapping;
 import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.Numbers;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;

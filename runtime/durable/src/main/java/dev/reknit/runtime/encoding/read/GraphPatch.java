@@ -1,12 +1,12 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.write.GraphEncoding;
-import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.encoding.stored.RecordSink;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.stored.RecordSink;
 import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.encoding.write.GraphEncoding;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.encoding.write.NumberSet;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.InstanceLock;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.types.Saveable;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,14 +1,14 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.PieceTable;
-import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.Tag;
+import dev.reknit.runtime.encoding.stored.ValueSkipper;
+import dev.reknit.runtime.encoding.types.StateReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,11 +1,7 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.Redundant;
-import dev.reknit.runtime.encoding.write.Keys;
-import dev.reknit.runtime.encoding.write.ObjectTable;
-import dev.reknit.runtime.encoding.stored.RecordSink;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.serializer.Primitives;
 import dev.reknit.runtime.encoding.serializer.Serializer;
@@ -15,13 +11,17 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
 import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.PieceTable;
+import dev.reknit.runtime.encoding.stored.RecordSink;
 import dev.reknit.runtime.encoding.stored.Slots;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.write.ForeignEdits;
+import dev.reknit.runtime.encoding.write.Keys;
+import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -218,7 +218,8 @@ final class PatchEntries {
     private Object targetOfChanges(Object object) {
         Object target = patch.toChange(object, returned);
         copiesCollection |= target != object;
-        changesSharedPart |= object.getClass().isArray() || table.changeTracker().sharesWithOthers(object);
+        changesSharedPart |=
+                object.getClass().isArray() || table.changeTracker().sharesWithOthers(object);
         return target;
     }
 

@@ -1,14 +1,12 @@
 package dev.reknit.runtime.encoding.read;
 
-import dev.reknit.runtime.encoding.types.StateReader;
-import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.jdk.ImmutableCollectionSerializers;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
-import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
+import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.encoding.types.ConstantSerializer;
 import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
@@ -16,6 +14,8 @@ import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.state.VerificationMode;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
@@ -116,7 +116,8 @@ final class UnchangedObjects {
             return constructed == saved;
         }
         try {
-            return constructed.equals(saved) && (saved instanceof String || VerificationMode.isSame(constructed, saved));
+            return constructed.equals(saved)
+                    && (saved instanceof String || VerificationMode.isSame(constructed, saved));
         } catch (RuntimeException incomplete) {
             return false; // The saved object may still need its AfterRecovery method.
         }

@@ -1,12 +1,12 @@
 package dev.reknit.runtime.encoding.serializer;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.types.ConstructorValues;
-import dev.reknit.runtime.encoding.types.StateReader;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.types.ConstructorValues;
+import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.serializer.UnknownFields;
-import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
+import dev.reknit.runtime.encoding.stored.ValueSkipper;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;

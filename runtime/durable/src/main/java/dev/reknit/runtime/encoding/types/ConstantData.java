@@ -3,9 +3,9 @@ package dev.reknit.runtime.encoding.types;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.encoding.stored.RecordSink;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Kind;
+import dev.reknit.runtime.encoding.stored.RecordSink;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import java.util.IdentityHashMap;

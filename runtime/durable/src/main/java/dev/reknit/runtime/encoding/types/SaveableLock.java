@@ -13,5 +13,10 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 public final class SaveableLock {
     /** Stores a monitor as a {@code java.lang.Object} without fields, so there is nothing to write or load. */
     public static final Serializer SERIALIZER = BuiltIn.<SaveableLock>object(
-            SaveableLock.class, Object.class.getName(), "", (lock, to) -> {}, from -> new SaveableLock(), (lock, from) -> {});
+            SaveableLock.class,
+            Object.class.getName(),
+            "",
+            (lock, to) -> {},
+            from -> new SaveableLock(),
+            (lock, from) -> {});
 }

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.StateReadException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.encoding.types;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.types.ConstructorValues.Name;
 import dev.reknit.runtime.encoding.types.ConstructorValues.Origin;
-import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.state.collections.ViewAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -373,8 +373,7 @@ final class WholeComparators {
      *
      * @param collection the sorted collection of the JDK whose comparator is written; null for any other holder
      */
-    static @Nullable Name constantInstead(
-            Object order, Name name, @Nullable Object collection, StateTypes types) {
+    static @Nullable Name constantInstead(Object order, Name name, @Nullable Object collection, StateTypes types) {
         Token token = TOKENS.get(order);
         if (token == null || !containsField(token.collectionFields, name)) {
             return null; // No collection in the named field has this comparator.

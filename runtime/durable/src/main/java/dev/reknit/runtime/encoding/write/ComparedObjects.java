@@ -68,8 +68,7 @@ final class ComparedObjects extends IdentityTable {
      * Reports the changed objects in a range of places, except those that cannot be saved. Returns the number of places
      * below the range, where a caller that works downwards continues.
      */
-    int compareRange(
-            TrialEncoding trial, int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
+    int compareRange(TrialEncoding trial, int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
         for (int i = from; i < Math.min(to, places()); i++) {
             Object object = at(i);
             if (object != null && !skipped.test(object) && mayDiffer(object)) {

@@ -1,12 +1,12 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Primitives;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.ElementBlock;
 import dev.reknit.runtime.encoding.stored.PieceTable;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import java.lang.reflect.Array;

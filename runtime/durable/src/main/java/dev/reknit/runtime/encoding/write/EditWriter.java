@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.write;
 
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.jdk.BitSetSerializer;
 import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
@@ -14,6 +13,7 @@ import dev.reknit.runtime.encoding.stored.RecordOutput;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.types.ArraySerializer;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import dev.reknit.runtime.state.collections.StoredKey;
@@ -80,8 +80,7 @@ final class EditWriter {
     private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
 
     /** @param forFile whether the encoding is for a checkpoint file, rather than for the journal */
-    EditWriter(
-            EditHistories histories, RecordOutput output, StateWriter to, InstanceLock lock, boolean forFile) {
+    EditWriter(EditHistories histories, RecordOutput output, StateWriter to, InstanceLock lock, boolean forFile) {
         this.histories = histories;
         this.output = output;
         this.to = to;

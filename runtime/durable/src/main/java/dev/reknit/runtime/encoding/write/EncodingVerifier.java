@@ -41,7 +41,8 @@ public final class EncodingVerifier {
      * @param keys the keys that were written individually
      * @param edited the result of {@link EditWriter#edited}
      */
-    EncodingVerifier(ObjectTable table, List<Object> objects, List<WrittenKeys> keys, Map<Object, byte @Nullable []> edited) {
+    EncodingVerifier(
+            ObjectTable table, List<Object> objects, List<WrittenKeys> keys, Map<Object, byte @Nullable []> edited) {
         this.edited = edited;
         this.keys = keys;
         this.table = table;

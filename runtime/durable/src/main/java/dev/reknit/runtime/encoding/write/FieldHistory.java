@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -105,8 +105,8 @@ public final class ForeignEdits {
         @Nullable PieceTable[] encoded = {null};
         boolean unused = table.trial().tryWriting(to -> {
             serializer.write(collection, to);
-            encoded[0] =
-                    new PieceTable(Arrays.copyOf(to.bytes(), to.length()), serializer.descriptor(), histories.valueSkipper);
+            encoded[0] = new PieceTable(
+                    Arrays.copyOf(to.bytes(), to.length()), serializer.descriptor(), histories.valueSkipper);
             return true;
         });
         return encoded[0];

@@ -295,7 +295,8 @@ public final class GraphEncoding {
      */
     public EncodingVerifier verifier(List<byte[]> objects) {
         if (verification == null) {
-            verification = new EncodingVerifier(table, written(), keyedChanges, edits == null ? Map.of() : edits.edited());
+            verification =
+                    new EncodingVerifier(table, written(), keyedChanges, edits == null ? Map.of() : edits.edited());
         }
         verification.begin(objects);
         return verification;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.types.StateOwner;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.types.StateOwner;
 import dev.reknit.runtime.state.InstanceLock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

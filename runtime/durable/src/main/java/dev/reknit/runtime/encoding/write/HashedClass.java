@@ -2,8 +2,8 @@ package dev.reknit.runtime.encoding.write;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.Codecs;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding.write;
 
-
 /**
  * The numbered versions (<i>revisions</i>) of one large object, which allow a commit to write only its changes instead
  * of the whole object. Guarded by the graph's lock.

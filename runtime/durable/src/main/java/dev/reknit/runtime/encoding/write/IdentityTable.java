@@ -113,7 +113,8 @@ class IdentityTable {
     }
 
     /** Returns the object at a position, or null if it was collected. */
-    @Nullable Object at(int place) {
+    @Nullable
+    Object at(int place) {
         Object there = objects[place];
         return there instanceof Known known ? known.get() : there;
     }

@@ -513,7 +513,8 @@ public final class ObjectTable extends Numbers {
 
     /** Returns whether the compared objects are compared on every call: they are small, or in a shared object. */
     public boolean comparesLittle() {
-        return (compared.isSmall() && changeTracker.listener.allowsFallbacks()) || (reloaded != null && reloaded.isShared);
+        return (compared.isSmall() && changeTracker.listener.allowsFallbacks())
+                || (reloaded != null && reloaded.isShared);
     }
 
     /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */

@@ -2,10 +2,10 @@ package dev.reknit.runtime.encoding.write;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.RefusedCallException;
-import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.AfterRecoveryStep;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.FormSerializer;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;

@@ -108,7 +108,8 @@ final class TableChangeTracker extends ChangeTracker {
             Object next = walk.next();
             if (parts.remove(next)) {
                 if (next instanceof Marked marked && number(marked) != 0) {
-                    boolean unused = takeOver(marked, number(marked)); // If it fails, this change tracker remains a sharer.
+                    boolean unused =
+                            takeOver(marked, number(marked)); // If it fails, this change tracker remains a sharer.
                 }
                 reached.accept(next);
             }

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.encoding.write;
 
 import dev.reknit.runtime.encoding.types.ClassTable;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.types.Numbers;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,10 +1,10 @@
 package dev.reknit.runtime.encoding.write;
 
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.Tag;
-import dev.reknit.runtime.state.collections.StoredKey;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.ChangedKey;
+import dev.reknit.runtime.state.collections.StoredKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;

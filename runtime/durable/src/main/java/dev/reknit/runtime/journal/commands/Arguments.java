@@ -1,9 +1,9 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.encoding.write.CallEncoding;
 import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.types.StateWriter;
+import dev.reknit.runtime.encoding.write.CallEncoding;
 import dev.reknit.runtime.journal.records.JournaledMethod;
 import java.nio.ByteBuffer;
 import java.util.List;

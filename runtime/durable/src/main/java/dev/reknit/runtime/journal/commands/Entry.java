@@ -1,8 +1,8 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.journal.records.RecordType;
-import dev.reknit.runtime.journal.records.LocaleDefaults;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.LocaleDefaults;
+import dev.reknit.runtime.journal.records.RecordType;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;

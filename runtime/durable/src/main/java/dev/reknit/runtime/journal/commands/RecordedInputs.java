@@ -118,7 +118,8 @@ public final class RecordedInputs {
      * @param secret null if the entry has none
      * @param localeDefaults null for the defaults of this process when they are first read
      */
-    public RecordedInputs(long millis, long nanos, long seed, @Nullable UuidSecret secret, @Nullable LocaleDefaults localeDefaults) {
+    public RecordedInputs(
+            long millis, long nanos, long seed, @Nullable UuidSecret secret, @Nullable LocaleDefaults localeDefaults) {
         this.millis = millis;
         this.firstNanos = nanos;
         this.hasNanos = true;
@@ -137,7 +138,8 @@ public final class RecordedInputs {
     /** Returns the inputs of a nested call: the same time, and different random numbers for each such call. */
     public RecordedInputs next() {
         long index = seedCount;
-        RecordedInputs nested = new RecordedInputs(millis, nanos(), nextSeed(), /* secret= */ null, /* localeDefaults= */ null);
+        RecordedInputs nested =
+                new RecordedInputs(millis, nanos(), nextSeed(), /* secret= */ null, /* localeDefaults= */ null);
         nested.outer = this;
         nested.indexInOuter = index;
         return nested;

@@ -1,18 +1,18 @@
 package dev.reknit.runtime.journal.commands;
 
-import dev.reknit.runtime.encoding.read.CallDecoding;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.read.CallDecoding;
 import dev.reknit.runtime.encoding.types.StateTypes;
-import dev.reknit.runtime.journal.records.Declaration;
-import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
-import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordSource;
-import dev.reknit.runtime.journal.records.LocaleDefaults;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
+import dev.reknit.runtime.journal.records.Declaration;
+import dev.reknit.runtime.journal.records.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.journal.records.JournaledMethod;
+import dev.reknit.runtime.journal.records.LocaleDefaults;
 import dev.reknit.runtime.state.TransientLog;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.StoreException;

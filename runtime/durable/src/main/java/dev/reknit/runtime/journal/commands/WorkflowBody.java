@@ -41,7 +41,11 @@ public final class WorkflowBody {
         long randomSeed = new java.util.SplittableRandom(bytes.getLong() + position).nextLong();
         bytes.putInt(Long.BYTES, bytes.getInt(Long.BYTES) ^ position);
         RecordedInputs inputs = new RecordedInputs(
-                millis, TimeUnit.MILLISECONDS.toNanos(millis), randomSeed, UuidSecret.read(bytes), /* localeDefaults= */ null);
+                millis,
+                TimeUnit.MILLISECONDS.toNanos(millis),
+                randomSeed,
+                UuidSecret.read(bytes),
+                /* localeDefaults= */ null);
         SameInputs.Use use = CurrentCall.ofThread().repeat(/* enclosing= */ null, inputs, /* standby= */ null);
         used = true;
         ACTIVE.set(true);

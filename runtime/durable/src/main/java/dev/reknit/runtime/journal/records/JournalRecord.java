@@ -1,7 +1,6 @@
 package dev.reknit.runtime.journal.records;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.journal.records.TransactionRecord;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
@@ -231,7 +230,9 @@ public sealed interface JournalRecord {
         @Override
         public LongStream calledObjects() {
             return unit.kind().isKept()
-                    ? unit.parts().stream().mapToLong(TransactionRecord.Part::object).distinct()
+                    ? unit.parts().stream()
+                            .mapToLong(TransactionRecord.Part::object)
+                            .distinct()
                     : LongStream.empty();
         }
     }

@@ -3,10 +3,10 @@ package dev.reknit.runtime.encoding.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.runtime.encoding.types.ClassTable;
 import dev.reknit.runtime.encoding.StateReadException;
-import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.encoding.types.CallNumbers;
+import dev.reknit.runtime.encoding.types.ClassTable;
+import dev.reknit.runtime.encoding.types.StateWriter;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -31,7 +31,8 @@ public final class InternalsCodec extends Codec<Object, List<SavedContents<?, ?>
             PartLayout layout = PartLayout.of(next);
             for (Codec<?, ?> each : layout.codecs()) {
                 // Nested library objects have this codec too. It is skipped, since this walk covers their internals.
-                SavedContents<?, ?> contents = each == this ? null : SavedContents.read(each, next, /* isPart= */ false);
+                SavedContents<?, ?> contents =
+                        each == this ? null : SavedContents.read(each, next, /* isPart= */ false);
                 if (contents != null) {
                     contents.references(walk);
                     // A container, such as a view, needs no copy; only its elements do.

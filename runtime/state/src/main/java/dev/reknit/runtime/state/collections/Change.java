@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.DigestSelection;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;

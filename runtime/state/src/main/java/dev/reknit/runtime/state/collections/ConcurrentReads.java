@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.ChangeTracker;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
@@ -64,7 +64,8 @@ final class Elements extends SpliceSource {
             UndoLog log = UndoLog.current();
             if (log != null) {
                 UndoLog.copyRead(collection, element, log); // Copies it for a rollback, if it is untracked.
-                ChangeTracker.reading(collection, element); // Notifies the change tracker if no open call is on its durable object.
+                ChangeTracker.reading(
+                        collection, element); // Notifies the change tracker if no open call is on its durable object.
             } else {
                 ChangeTracker.handingOut(collection, element);
             }
@@ -81,9 +82,12 @@ final class Elements extends SpliceSource {
                 for (Object each : all) {
                     UndoLog.copyRead(collection, each, log);
                 }
-                ChangeTracker.reading(collection); // Notifies the change tracker if no open call is on its durable object.
+                ChangeTracker.reading(
+                        collection); // Notifies the change tracker if no open call is on its durable object.
             } else {
-                ChangeTracker.met(collection); // Notifies the change tracker that any untracked object in here may now be changed.
+                ChangeTracker.met(
+                        collection); // Notifies the change tracker that any untracked object in here may now be
+                // changed.
             }
         }
         return all;

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.ChangeTracker;
-import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.KeyedTable;
+import dev.reknit.runtime.state.UndoLog;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.KeyedTable;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -1,15 +1,15 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.NewObjects;
-import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.ChangeTracker;
-import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.ScopeSlot;
-import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.WrittenValues;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.KeyPlace;
 import dev.reknit.runtime.state.KeyedTable;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TableLog;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.WrittenValues;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
@@ -216,7 +216,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Returns whether the running call cannot rely on the hash codes of the keys. */
     final boolean hasUnstableKeys() {
-        return (unstable && NewObjects.logs(collection())) || (unstableIfReplayable && UndoLog.replayableWrites() != null);
+        return (unstable && NewObjects.logs(collection()))
+                || (unstableIfReplayable && UndoLog.replayableWrites() != null);
     }
 
     /** Returns whether an untracked value has been inserted. */
@@ -299,9 +300,11 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             UndoLog log = UndoLog.current();
             if (log != null) {
                 copyForRollback(object, log);
-                ChangeTracker.reading(collection(), object); // Notifies the change tracker if no open call is on its durable object.
+                ChangeTracker.reading(
+                        collection(), object); // Notifies the change tracker if no open call is on its durable object.
             } else {
-                ChangeTracker.handingOut(collection(), object); // Notifies the change tracker if the object is untracked.
+                ChangeTracker.handingOut(
+                        collection(), object); // Notifies the change tracker if the object is untracked.
             }
         }
         return object;
@@ -342,7 +345,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             if (log != null) {
                 trackKeysInScope(log);
             } else if (untrackedKeys) {
-                ChangeTracker.met(collection()); // Notifies the change tracker that any untracked object in here may now be changed.
+                ChangeTracker.met(
+                        collection()); // Notifies the change tracker that any untracked object in here may now be
+                // changed.
             }
         }
     }
@@ -384,7 +389,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             }
         } else if (untrackedKeys) {
             copyEachForRollback(keys(), log);
-            ChangeTracker.reading(collection()); // Notifies the change tracker if no open call is on its durable object.
+            ChangeTracker.reading(
+                    collection()); // Notifies the change tracker if no open call is on its durable object.
         }
     }
 
@@ -396,7 +402,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             }
         } else if (untrackedValues) {
             copyEachForRollback(values(), log);
-            ChangeTracker.reading(collection()); // Notifies the change tracker if no open call is on its durable object.
+            ChangeTracker.reading(
+                    collection()); // Notifies the change tracker if no open call is on its durable object.
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.TableLog;
 import dev.reknit.runtime.state.TransientLog;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.TableLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.NewObjects;
-import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.ChangeTracker;
-import dev.reknit.runtime.state.Marked;
-import dev.reknit.runtime.state.ScopeSlot;
-import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.KeyPlace;
 import dev.reknit.runtime.state.KeyedTable;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TableLog;
+import dev.reknit.runtime.state.UndoLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -318,7 +318,8 @@ abstract class OrderedContents<K> extends SpliceSource {
                 copy(log);
             }
             UndoLog.copyRead(collection, object, log); // Copies it for a rollback, if it is untracked.
-            ChangeTracker.reading(collection, object); // Notifies the change tracker if no open call is on its durable object.
+            ChangeTracker.reading(
+                    collection, object); // Notifies the change tracker if no open call is on its durable object.
         } else {
             ChangeTracker.handingOut(collection, object); // Notifies the change tracker if the object is untracked.
         }

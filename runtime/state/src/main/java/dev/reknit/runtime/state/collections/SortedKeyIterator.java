@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.KeyPlace;
+import dev.reknit.runtime.state.UndoLog;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 

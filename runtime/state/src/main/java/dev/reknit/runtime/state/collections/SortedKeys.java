@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.KeyPlace;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.KeyPlace;
 import java.io.Serializable;
 import java.util.AbstractSet;
 import java.util.Comparator;

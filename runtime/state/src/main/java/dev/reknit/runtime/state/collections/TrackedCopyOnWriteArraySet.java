@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;

@@ -1,11 +1,11 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.ScopeSlot;
+import dev.reknit.runtime.state.TableLog;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.TableLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.AbstractMap;
 import java.util.Collection;

@@ -1,13 +1,13 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.Collection;
 import java.util.Comparator;

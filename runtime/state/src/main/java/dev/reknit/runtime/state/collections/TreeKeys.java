@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
-import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.KeyPlace;
 import dev.reknit.runtime.state.KeyedTable;
+import dev.reknit.runtime.state.Marked;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NavigableSet;

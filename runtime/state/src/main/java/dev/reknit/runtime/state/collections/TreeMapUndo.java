@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.state.KeyedTable;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;

@@ -2,9 +2,9 @@ package dev.reknit.runtime.state.copy;
 
 import dev.reknit.runtime.state.Additions;
 import dev.reknit.runtime.state.Rollback;
-import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
 import dev.reknit.runtime.state.codecs.SavedContents;

@@ -8,6 +8,7 @@ import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
+import dev.reknit.runtime.state.StoredViews;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -20,7 +21,6 @@ import dev.reknit.runtime.state.codecs.ThreadSafety;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.codecs.ValueCodec;
-import dev.reknit.runtime.state.StoredViews;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -218,7 +218,8 @@ final class AliasSearch {
                 edges.accept(StoredViews.storage(object));
             } else if (TypeRules.isJdk(type) || object instanceof Object[] || object instanceof TrackedCollection) {
                 for (Codec<?, ?> each : PartLayout.of(object).codecs()) {
-                    SavedContents<?, ?> contents = each instanceof ValueCodec ? null : SavedContents.read(each, object, false);
+                    SavedContents<?, ?> contents =
+                            each instanceof ValueCodec ? null : SavedContents.read(each, object, false);
                     if (contents != null) {
                         contents.references(Codec.References.to(edges));
                     }

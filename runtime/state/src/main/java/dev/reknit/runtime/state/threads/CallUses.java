@@ -11,6 +11,7 @@ import static dev.reknit.runtime.state.threads.ThreadTraits.TRACKED_COLLECTION;
 import static dev.reknit.runtime.state.threads.ThreadTraits.VIEW;
 import static dev.reknit.runtime.state.threads.ThreadTraits.has;
 
+import dev.reknit.runtime.state.Closures;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LogScope;
 import dev.reknit.runtime.state.Marked;
@@ -26,7 +27,6 @@ import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.copy.Declarations;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
-import dev.reknit.runtime.state.Closures;
 import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.threads;
 
 import dev.reknit.runtime.state.EntryCursor;
+import dev.reknit.runtime.state.Touch;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.SavedContents;
@@ -8,7 +9,6 @@ import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
-import dev.reknit.runtime.state.Touch;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;

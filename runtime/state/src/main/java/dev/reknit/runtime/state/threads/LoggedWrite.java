@@ -1,16 +1,16 @@
 package dev.reknit.runtime.state.threads;
 
 import dev.reknit.runtime.state.ArrayLog;
-import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.EntryCursor;
-import dev.reknit.runtime.state.UndoGroup;
+import dev.reknit.runtime.state.KeyPlace;
+import dev.reknit.runtime.state.NewObjects;
+import dev.reknit.runtime.state.TableChange;
 import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.SnapshotUndo;
-import dev.reknit.runtime.state.KeyPlace;
-import dev.reknit.runtime.state.TableChange;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -71,7 +71,8 @@ final class OwnedState {
         Set<Object> declared = isDeclared(scope.actsFor()) ? null : snapshot.owned;
         UndoLog paused = UndoLog.pause(); // A comparison may run application code.
         try {
-            for (SavedContents<?, ?> each : snapshot.contents()) { // A referrer precedes the objects that it has led to.
+            for (SavedContents<?, ?> each :
+                    snapshot.contents()) { // A referrer precedes the objects that it has led to.
                 WatchedObject watched = uses.find(each.object());
                 if (isOfAnother(each.object(), scope)
                         || placesOfOthers.contains(each.place().owner())) {

@@ -3,10 +3,10 @@ package dev.reknit.runtime.state.threads;
 import static dev.reknit.runtime.state.threads.ThreadTraits.MAX_WAIT_NANOS;
 
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.LockWait;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
-import dev.reknit.runtime.state.LockWait;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;

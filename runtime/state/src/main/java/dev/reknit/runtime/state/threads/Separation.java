@@ -5,13 +5,13 @@ import dev.reknit.runtime.state.EntryCursor;
 import dev.reknit.runtime.state.FieldWriters;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LogScope;
+import dev.reknit.runtime.state.Touch;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.threads.LockSections.Section;
-import dev.reknit.runtime.state.Touch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -278,7 +278,8 @@ public final class Separation {
     private void conflict(Section section, Object object) {
         log.rollback().conflict(object, null);
         // The application's lock may enclose half of a transaction or of a durable call, which must not stay.
-        if (section.lock instanceof InstanceLock || (log.transaction() == null && !log.isWithin(CommitListener.class))) {
+        if (section.lock instanceof InstanceLock
+                || (log.transaction() == null && !log.isWithin(CommitListener.class))) {
             keptLocks.add(section.lock);
         }
     }

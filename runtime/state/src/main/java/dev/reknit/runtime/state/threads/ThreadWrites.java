@@ -2,11 +2,11 @@ package dev.reknit.runtime.state.threads;
 
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LogScope;
+import dev.reknit.runtime.state.Touch;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
-import dev.reknit.runtime.state.Touch;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

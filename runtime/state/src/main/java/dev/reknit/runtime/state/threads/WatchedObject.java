@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state.threads;
 
-import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.codecs.CacheCodec;
 import dev.reknit.runtime.state.codecs.MapCodec;

@@ -62,7 +62,8 @@ final class WatchedSlot {
     private List<Integer> currentOutline() {
         Object object = last.object();
         return List.of(
-                SavedContents.sizeOf(object), System.identityHashCode(object instanceof Queue<?> queue ? queue.peek() : null));
+                SavedContents.sizeOf(object),
+                System.identityHashCode(object instanceof Queue<?> queue ? queue.peek() : null));
     }
 
     /** Returns the contents that the last comparison has found. */

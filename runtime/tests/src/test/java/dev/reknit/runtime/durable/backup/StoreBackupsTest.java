@@ -126,8 +126,7 @@ class StoreBackupsTest {
             throws Exception {
         SimulatedDisk empty = new SimulatedDisk();
         try (Folder folder = empty.open()) {
-            long last =
-                    StoreBackups.restore(backups, any.source(), new Moment(time, position), folder, null);
+            long last = StoreBackups.restore(backups, any.source(), new Moment(time, position), folder, null);
             assertThat(last).isLessThanOrEqualTo(position);
             assertThat(StoreVerification.of(folder).flaws()).isEmpty();
         }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.durable.pack.Identity;
-import dev.reknit.runtime.durable.backup.LostObjects;
 import dev.reknit.runtime.durable.Stock;
 import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.durable.backup.LostObjects;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;

@@ -99,7 +99,8 @@ class MissingDeciderTest {
                     .isInstanceOf(StoreException.class)
                     .hasMessageContainingAll("custom participant ledger", "reknit in-doubt", "--commit " + doubt.id());
 
-            long unused = store.append(RecordType.UNIT, doubt.as(TransactionRecord.Kind.FINISHED)::write, Durability.SYNC);
+            long unused =
+                    store.append(RecordType.UNIT, doubt.as(TransactionRecord.Kind.FINISHED)::write, Durability.SYNC);
         }
         try (World resolved = restart()) {
             assertThat(new Stock("one").goods()).containsEntry("nut", 2L);

@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.backup.DurableCopyAudit;
 import dev.reknit.runtime.durable.World;
+import dev.reknit.runtime.durable.backup.DurableCopyAudit;
 import dev.reknit.runtime.shipping.Site;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.store.StoreVerification;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.nio.file.Path;

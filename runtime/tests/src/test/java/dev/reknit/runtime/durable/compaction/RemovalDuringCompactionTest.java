@@ -4,12 +4,12 @@ import static dev.reknit.runtime.durable.compaction.CompactionScenario.compact;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.Notebook;
 import dev.reknit.runtime.durable.Trolley;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.durable.format.ObjectSource;
 import dev.reknit.runtime.durable.format.StoreIndex;
+import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.durable.registry.Durables;
 import dev.reknit.runtime.store.StoreException;

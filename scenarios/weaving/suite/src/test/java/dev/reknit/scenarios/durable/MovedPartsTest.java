@@ -37,7 +37,8 @@ class MovedPartsTest {
     /** The first depot starts with parcel 0. Returns the run, which has ended. */
     private Run run(End end, BiConsumer<Depot, Depot> program) {
         Run run = Run.in(folder);
-        try (Environment.Binding strict = VerificationMode.enable(Environment.current(), VerificationMode.Level.STRICT)) {
+        try (Environment.Binding strict =
+                VerificationMode.enable(Environment.current(), VerificationMode.Level.STRICT)) {
             Depot from = new Depot("from");
             from.in(0, new Parcel());
             program.accept(from, new Depot("to"));
