@@ -348,7 +348,7 @@ class ColdStartTest {
     void listedStoreClasses_belongToNoUnusedFeature() throws IOException {
         assertThat(matching(
                         storeClasses(),
-                        "journal.commands.(Arguments|Done|RecordedInputs|Replay)|durable.commands.CommandJournal"))
+                        "journal.commands.(Arguments|CallDigest|RecordedInputs|Replay)|durable.commands.CommandJournal"))
                 .as("command logging")
                 .isEmpty();
         assertThat(matching(

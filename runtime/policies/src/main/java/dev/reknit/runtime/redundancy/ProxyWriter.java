@@ -102,7 +102,7 @@ final class ProxyWriter {
                 return null;
             }
             Method[] all = methods.values().toArray(Method[]::new);
-            String name = lookup.lookupClass().getName().replace('.', '/') + "$reknit$Front";
+            String name = lookup.lookupClass().getName().replace('.', '/') + "$reknit$PoolProxy";
             byte[] classFile = new ProxyWriter(type, name).write(all);
             MethodHandles.Lookup generated = lookup.defineHiddenClass(classFile, false);
             MethodHandle constructor = generated.findConstructor(generated.lookupClass(), CONSTRUCTOR);

@@ -41,6 +41,9 @@ class ClassNamesTest {
                             .flatMap(each -> matches(Pattern.compile("(?m)(?<=^name: ).*"), each.text())))
             .toList();
 
+    /** A name in stored data, from which no class is loaded. */
+    private static final String STORED_NAME = "dev.reknit.runtime.encoding.ConstructorValues";
+
     @Test
     void namedClasses_exist() {
         assertThat(MAIN.stream().flatMap(ClassNamesTest::missingIn)).isEmpty();
@@ -70,6 +73,7 @@ class ClassNamesTest {
                 ? matches(STRING, withConstantsFolded(source.text()))
                 : Stream.of(source.name(), source.text());
         return strings.flatMap(each -> matches(NAME, each))
+                .filter(name -> !name.equals(STORED_NAME))
                 .filter(name -> !exists(name) && !(source.path().contains(RECIPES) && NO_CLASSES.contains(name)))
                 .map(name -> source.path() + ": " + name);
     }
