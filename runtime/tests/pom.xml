@@ -104,9 +104,11 @@
                     <includes>
                         <include>dev.reknit.runtime.AnnotationPlacesTest</include>
                         <include>dev.reknit.runtime.ColdStartTest</include>
+                        <include>dev.reknit.runtime.DependentCancellationTest</include>
                         <include>dev.reknit.runtime.EditingAgentTest</include>
                         <include>dev.reknit.runtime.LateUseTest</include>
                         <include>dev.reknit.runtime.ListenableFutureTest</include>
+                        <include>dev.reknit.runtime.MissingStageTest</include>
                         <include>dev.reknit.runtime.PendingCallTest</include>
                         <include>dev.reknit.runtime.SecretsInEventsTest</include>
                         <include>dev.reknit.runtime.SetupErrorsTest</include>

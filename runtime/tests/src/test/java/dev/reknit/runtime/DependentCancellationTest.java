@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** A cancellation reaches the futures that it would reach without a guard, and spares those that others share. */
 @ReknitTest(manual = true)
 class DependentCancellationTest {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private final List<CompletableFuture<?>> requests = new ArrayList<>();
 
@@ -53,7 +53,7 @@ class DependentCancellationTest {
 
     private static ServerSocket silentServer() throws IOException {
         ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
-        server.setSoTimeout(PATIENCE_MILLIS);
+        server.setSoTimeout(TIMEOUT_MILLIS);
         return server;
     }
 
@@ -69,7 +69,7 @@ class DependentCancellationTest {
     private static void assertDependentClosesConnection(ServerSocket server, CompletableFuture<?> call)
             throws IOException {
         try (Socket connection = server.accept()) {
-            connection.setSoTimeout(PATIENCE_MILLIS);
+            connection.setSoTimeout(TIMEOUT_MILLIS);
             assertThat(connection.getInputStream().read()).isEqualTo('G');
             call.thenApply(String::valueOf).cancel(false);
             assertThat(call).isNotDone();
