@@ -31,7 +31,7 @@ final class ChaosPolicy implements Policy {
 
     @Override
     public Admission admission() {
-        return Admission.SLOW_PATH;
+        return Admission.DETOUR;
     }
 
     @Override

@@ -46,7 +46,7 @@ public interface Admission {
     };
 
     /** Sends every call through the layers. */
-    Admission SLOW_PATH = new Admission() {
+    Admission DETOUR = new Admission() {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             throw SlowPathSignal.TAKEN;

@@ -163,7 +163,7 @@ public final class PolicyChain {
         keepsPositions = !needsSlowPath && method != null && method.hasRewindableParameter() && plan.callsAgain();
         quiet = !needsSlowPath && admissions.isEmpty() && successes == null && firstAttempts == null;
         // The outermost slot also does the work of the variant, so that woven code needs no further calls.
-        slot0 = needsSlowPath ? Admission.SLOW_PATH : withMarking(withCounting(slot(0, admissions)));
+        slot0 = needsSlowPath ? Admission.DETOUR : withMarking(withCounting(slot(0, admissions)));
         slot1 = slot(1, admissions);
         slot2 = slot(2, admissions);
         slot3 = slot(3, admissions);

@@ -110,7 +110,7 @@ class DependentCancellationTest {
 
     @Test
     @Tag("integration")
-    void dependentIsCancelledInTheQueue_requestIsCancelledOnceItBegins() throws IOException {
+    void dependentIsCancelledInTheQueue_requestIsCancelledOnceItBegins(VirtualTime time) throws IOException {
         try (ServerSocket server = silentServer()) {
             CompletableFuture<String> first = new CompletableFuture<>();
             var unused = queued(() -> first);
@@ -118,8 +118,8 @@ class DependentCancellationTest {
             call.thenRun(() -> {}).cancel(true);
 
             first.complete("tea");
+            time.advance(ofMillis(1));
 
-            assertThat(call.handle((value, failure) -> failure).join()).isNotNull();
             assertThat(call).isCancelled();
         }
     }

@@ -37,8 +37,8 @@ public final class WorkflowLayers implements WorkflowPolicies {
         } else {
             policies.clear(); // Policies of the class do not apply to a replayed body.
         }
-        // SLOW_PATH disables the fast path, so that every call passes through the layers.
-        policies.add(0, new Named(step ? "Step" : "Workflow", Admission.SLOW_PATH, Outer::new));
+        // DETOUR disables the fast path, so that every call passes through the layers.
+        policies.add(0, new Named(step ? "Step" : "Workflow", Admission.DETOUR, Outer::new));
     }
 
     private record Named(String name, @Nullable Admission admission, Function<Run, Layer> layers) implements Policy {

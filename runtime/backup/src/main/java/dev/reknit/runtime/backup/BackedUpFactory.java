@@ -84,7 +84,7 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
 
         @Override
         public Admission admission() {
-            return Admission.SLOW_PATH;
+            return Admission.DETOUR;
         }
 
         @Override

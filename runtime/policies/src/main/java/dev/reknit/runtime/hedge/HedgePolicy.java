@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a second attempt while the first is still running [1]. Blocking calls always take the
- * {@linkplain Admission#SLOW_PATH slow path}, since their arguments must be available when the second attempt begins.
+ * {@linkplain Admission#DETOUR slow path}, since their arguments must be available when the second attempt begins.
  * Immutable.
  *
  * <ol>
@@ -71,7 +71,7 @@ final class HedgePolicy implements Policy {
     @Override
     public @Nullable Admission admission() {
         if (!asynchronous) {
-            return Admission.SLOW_PATH;
+            return Admission.DETOUR;
         }
         return budget.isLimited() || observes() ? new Staged(this, clock) : null;
     }

@@ -52,7 +52,7 @@ final class LeaderOnlyPolicy implements Policy {
 
     @Override
     public Admission admission() {
-        return Admission.SLOW_PATH;
+        return Admission.DETOUR;
     }
 
     /**

@@ -71,7 +71,7 @@ final class LockedPolicy implements Policy {
 
     @Override
     public Admission admission() {
-        return Admission.SLOW_PATH;
+        return Admission.DETOUR;
     }
 
     @Override

@@ -118,7 +118,7 @@ final class RateLimitPolicy implements Policy {
     @Override
     public Admission admission() {
         if (shared || !weight.isConstant()) {
-            return Admission.SLOW_PATH;
+            return Admission.DETOUR;
         }
         if (maxWaitNanos > 0 || weight.permits() > 1) {
             return new Waiting(this, weight.permits());

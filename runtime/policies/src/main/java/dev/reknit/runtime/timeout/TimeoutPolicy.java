@@ -179,7 +179,7 @@ final class TimeoutPolicy implements Policy {
         if (asynchronous) {
             return new AsynchronousAdmission(this, watch, nanos);
         }
-        return mode == TimeoutMode.INTERRUPT ? new BlockingAdmission(watch, nanos) : Admission.SLOW_PATH;
+        return mode == TimeoutMode.INTERRUPT ? new BlockingAdmission(watch, nanos) : Admission.DETOUR;
     }
 
     @Override

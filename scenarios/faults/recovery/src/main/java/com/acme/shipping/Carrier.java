@@ -39,14 +39,14 @@ public final class Carrier implements Shipping {
             case HAND_OVER -> depot(other).in(parcel, from.out(parcel));
             case CHANGE_AND_HAND_OVER -> depot(other).in(parcel, changed(from.out(parcel), value));
             case INSPECT -> from.in(parcel, changed(from.out(parcel), value));
-            case SLOW_PATH, DETOUR_AND_CHANGE -> {
+            case DETOUR, DETOUR_AND_CHANGE -> {
                 Parcel moved = from.out(parcel);
                 save(from, true);
                 from = null; // A release records that the parcel has left, so the depot may be collected.
                 if (usesStore && value % COLLECTING == 0) {
                     System.gc();
                 }
-                if (call == Call.SLOW_PATH) {
+                if (call == Call.DETOUR) {
                     depot(other).in(parcel, changed(moved, value));
                 } else {
                     storeChanged(depot(other), parcel, moved, value);

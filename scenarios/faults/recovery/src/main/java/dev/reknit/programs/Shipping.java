@@ -36,8 +36,8 @@ public interface Shipping {
         /** Like {@link #CLOSE}, but the parcels are taken from the already removed object. */
         SALVAGE,
         /** Takes the parcel out and releases its depot, before it changes the parcel and hands it over. */
-        SLOW_PATH,
-        /** Like {@link #SLOW_PATH}, but the transaction that stores the parcel changes it. */
+        DETOUR,
+        /** Like {@link #DETOUR}, but the transaction that stores the parcel changes it. */
         DETOUR_AND_CHANGE,
         RELEASE,
         CHECKPOINT

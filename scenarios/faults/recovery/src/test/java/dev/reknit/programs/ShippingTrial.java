@@ -258,7 +258,7 @@ final class ShippingTrial {
             }
             case LABEL -> labels.get(drawn.parcel)[release] = drawn.value;
             case OVERWRITE -> labels.get(drawn.parcel)[release] = 0;
-            case MOVE, MOVE_AND_SCAN, MOVE_AND_CHANGE, HAND_OVER, CHANGE_AND_HAND_OVER, SLOW_PATH, DETOUR_AND_CHANGE ->
+            case MOVE, MOVE_AND_SCAN, MOVE_AND_CHANGE, HAND_OVER, CHANGE_AND_HAND_OVER, DETOUR, DETOUR_AND_CHANGE ->
                 places.put(drawn.parcel, drawn.other);
             case CLOSE, SALVAGE ->
                 places.replaceAll((parcel, depot) -> depot.equals(drawn.depot) ? drawn.other : depot);
