@@ -346,9 +346,10 @@ class ColdStartTest {
 
     @Test
     void listedStoreClasses_belongToNoUnusedFeature() throws IOException {
-        assertThat(matching(
-                        storeClasses(),
-                        "journal.commands.(Arguments|CallDigest|RecordedInputs|Replay)|durable.commands.CommandJournal"))
+        assertThat(
+                        matching(
+                                storeClasses(),
+                                "journal.commands.(Arguments|CallDigest|RecordedInputs|Replay)|durable.commands.CommandJournal"))
                 .as("command logging")
                 .isEmpty();
         assertThat(matching(

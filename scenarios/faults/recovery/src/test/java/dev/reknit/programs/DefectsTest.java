@@ -45,7 +45,8 @@ class DefectsTest {
             new Defect("changes outside of calls are not logged before the next call", "CommandCall", "", "beforeCall"),
             new Defect("parts that are handed out are not compared", "WatchList", "addRead", "addHandedOut"),
             new Defect("elements as arguments are copies", "Identities", "has", "numberOf"),
-            new Defect("copied parts as arguments are not taken back", "Identities|TouchLog", "", "copyReadElement|touch"),
+            new Defect(
+                    "copied parts as arguments are not taken back", "Identities|TouchLog", "", "copyReadElement|touch"),
             new Defect("a returned call that throws is struck out", "Replay", "call", "isGivenUp", 1),
             new Defect("durable objects within another are copied", "SaveableSerializer", "", "listenerOf"),
             new Defect(
