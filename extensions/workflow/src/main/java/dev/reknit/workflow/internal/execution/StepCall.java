@@ -690,7 +690,10 @@ public final class StepCall implements DurableAttempts {
             if (BlockedStep.isGiven(record)) {
                 Values.checkType(value, operation.method.getGenericReturnType());
             }
-            return GuardedMethod.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
+            if (value == null && type.isPrimitive()) {
+                throw new IllegalStateException("the step has recorded no value, but now returns " + type);
+            }
+            return GuardedMethod.boxed(type).cast(value);
         } catch (RuntimeException unreadable) {
             throw execution.blockAsMisfit(RunReason.OUTCOME_OF + operation.stepName() + " cannot be read", unreadable);
         }
