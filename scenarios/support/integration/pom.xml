@@ -34,6 +34,7 @@
         <module>../../../samples/two-phase-commit</module>
         <module>../../../samples/load-balancer</module>
         <module>../../../samples/shop</module>
+        <module>../../../samples/booking</module>
         <module>../../../benchmarks</module>
     </modules>
 
