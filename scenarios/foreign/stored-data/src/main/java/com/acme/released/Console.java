@@ -137,6 +137,9 @@ public final class Console {
             case "fault" -> Faults.start(with[0]);
             case "fault-activity" -> Faults.find(with[0]).progress().activity();
             case "finish-fault" -> Faults.finish(with[0]);
+            case "serve-invoices" -> done(() -> Workflows.serve(Invoices.class));
+            case "invoices" -> Invoices.run(with[0], with[1], with[2], Arrays.copyOfRange(with, 3, with.length));
+            case "roster" -> Roster.run(with[0]);
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

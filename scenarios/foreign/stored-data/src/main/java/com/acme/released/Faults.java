@@ -53,8 +53,12 @@ public final class Faults {
         throw SampleExceptions.create(type);
     }
 
-    /** Returns the class, the message, the cause and the fields that are not transient, in one line. */
-    private static String describe(Exception failure) throws IllegalAccessException {
+    /**
+     * Returns the class, the message, the cause and the fields that are not transient, in one line. An exception that
+     * wraps an error stands for that error.
+     */
+    private static String describe(Exception thrown) throws IllegalAccessException {
+        Throwable failure = thrown.getCause() instanceof Error error ? error : thrown;
         StringJoiner parts = new StringJoiner(SEPARATOR)
                 .add(failure.getClass().getName())
                 .add("message=" + failure.getMessage())

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /** Creates the exceptions of Reknit with sample values. It uses reflection, because most of them are not public. */
@@ -17,6 +18,7 @@ public final class SampleExceptions {
     /** The exceptions that can leave a step, by themselves, as a cause or suppressed. */
     public static final List<String> TYPES = List.of(
             "dev.reknit.AllInstancesFailedException",
+            "dev.reknit.AtomicConflictException",
             "dev.reknit.BackedUpException",
             "dev.reknit.BulkheadException",
             "dev.reknit.CheckpointDeadlockException",
@@ -38,6 +40,7 @@ public final class SampleExceptions {
             "dev.reknit.cluster.internal.state.Trials$Unexecutable",
             "dev.reknit.jdbc.transaction.CommitUnknownException",
             "dev.reknit.jdbc.transaction.NotCommittedException",
+            "dev.reknit.runtime.WeavingFormatError",
             "dev.reknit.runtime.atomic.RolledBackException",
             "dev.reknit.runtime.backup.ContentWriter$UnreadableException",
             "dev.reknit.runtime.config.DoubtfulValueException",
@@ -49,6 +52,7 @@ public final class SampleExceptions {
             "dev.reknit.runtime.encoding.stored.Refusal",
             "dev.reknit.runtime.internal.IncompleteRuntimeException",
             "dev.reknit.runtime.internal.LocationException",
+            "dev.reknit.runtime.internal.SetupException",
             "dev.reknit.runtime.journal.ReplayException",
             "dev.reknit.runtime.quorum.QuorumException",
             "dev.reknit.runtime.quorum.Rounds$Setback",
@@ -63,7 +67,8 @@ public final class SampleExceptions {
             "dev.reknit.workflow.WorkflowException",
             "dev.reknit.workflow.internal.FencedException",
             "dev.reknit.workflow.internal.Misuse$Argument",
-            "dev.reknit.workflow.internal.Misuse$Place");
+            "dev.reknit.workflow.internal.Misuse$Place",
+            "dev.reknit.workflow.internal.values.Values$Loss");
 
     private static final Map<Class<?>, Object> VALUES = Map.ofEntries(
             Map.entry(String.class, "sample"),
@@ -83,10 +88,12 @@ public final class SampleExceptions {
 
     private SampleExceptions() {}
 
+    /** Returns an error as the cause of a {@link CompletionException}, since a run records it only as a cause. */
     static Exception create(String name) throws ReflectiveOperationException {
         Class<?> type = Class.forName(name);
         Optional<Object> constructed = construct(type);
-        return (Exception) (constructed.isPresent() ? constructed.get() : constructAsSuperclass(type));
+        Object created = constructed.isPresent() ? constructed.get() : constructAsSuperclass(type);
+        return created instanceof Error error ? new CompletionException(error) : (Exception) created;
     }
 
     /** Calls the longest constructor for whose parameters there are sample values. */

@@ -61,7 +61,7 @@ class FaultsTest {
         assertThat(effects).as("no step is executed again").hasContent(before);
     }
 
-    private static List<String> parts(String description) {
+    static List<String> parts(String description) {
         return List.of(description.split(Pattern.quote(Faults.SEPARATOR), -1));
     }
 }

@@ -7,6 +7,7 @@ import com.acme.released.SampleExceptions;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,11 @@ public final class Freeze {
             Map.entry("shared-stockroom", freeze -> freeze.inSharedStore(freeze::stockroom)),
             Map.entry("deletion", Freeze::deletion),
             Map.entry("faults", Freeze::faults),
-            Map.entry("shared-faults", freeze -> freeze.inSharedStore(freeze::faults)));
+            Map.entry("shared-faults", freeze -> freeze.inSharedStore(freeze::faults)),
+            Map.entry("invoices", Freeze::invoices),
+            Map.entry("shared-invoices", freeze -> freeze.inSharedStore(freeze::invoices)),
+            Map.entry("roster", freeze -> RosterTest.write(freeze.folder)),
+            Map.entry("suspect", freeze -> SuspectPackTest.write(freeze.folder)));
 
     private final Path folder = Files.createTempDirectory("reknit-fixture");
     private final Path target;
@@ -396,6 +401,10 @@ public final class Freeze {
         expect("faults", String.join("\n", descriptions));
     }
 
+    private void invoices(String... settings) throws IOException {
+        InvoicesFixture.write(folder, settings);
+    }
+
     private interface Fixture {
         void write(String... settings) throws IOException;
     }
@@ -498,6 +507,17 @@ public final class Freeze {
         try (Stream<Path> all = Files.walk(root)) {
             return all.sorted().toList();
         }
+    }
+
+    /** Returns the bytes of all files in a folder, with one character for each byte. */
+    static String contents(Path root) throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (Path each : tree(root)) {
+            if (Files.isRegularFile(each)) {
+                all.append(Files.readString(each, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return all.toString();
     }
 
     static void delete(Path root) throws IOException {

@@ -69,6 +69,18 @@ record Release(Path folder) {
         return frozen().stream().filter(each -> each.has("faults")).toList();
     }
 
+    static List<Release> withInvoices() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("invoices")).toList();
+    }
+
+    static List<Release> withRoster() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("roster")).toList();
+    }
+
+    static List<Release> withSuspect() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("suspect")).toList();
+    }
+
     static List<Release> recent() throws IOException, URISyntaxException {
         return Boolean.getBoolean("reknit.slow") ? all() : sinceFormat4();
     }

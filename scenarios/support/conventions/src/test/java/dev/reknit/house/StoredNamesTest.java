@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoredNamesTest {
     private static final String ROOT = "dev.reknit.";
 
-    /** Exceptions that a workflow can record, but that no fixture has. They must keep their names too. */
+    /** Exceptions that a workflow can record, but that no {@code faults.txt} lists. They must keep their names too. */
     private static final List<String> RECORDED_WITHOUT_FIXTURE = List.of(
             "AtomicConflictException",
             "async.internal.MessageFailure",
