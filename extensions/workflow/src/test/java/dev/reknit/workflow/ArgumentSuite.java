@@ -67,6 +67,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class ArgumentSuite extends VirtualTimeFixture {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final int CHANGES = 14;
+    private static final int REVERSAL = 5;
 
     private final Shop shop = new Shop();
 
@@ -102,7 +103,7 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
                 case 2 -> line.cents += number;
                 case 3 -> favorite = line;
                 case 4 -> favorite.cents++;
-                case 5 -> Collections.reverse(lines);
+                case REVERSAL -> Collections.reverse(lines);
                 case 6 ->
                     byDay.computeIfAbsent(DayOfWeek.of(1 + number % 3), any -> new ArrayList<>())
                             .add("n" + number);
@@ -314,6 +315,31 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
 
         assertThat(find("script", "k").await(HOUR)).isEqualTo(plain.toString());
         assertThat(shop.seen).hasSize(3 * CHANGES);
+    }
+
+    @Test
+    public void stepReordersManyParts_replayHasTheirOrder() {
+        Cart plain = cartOfManyLines();
+        plain.change(REVERSAL, 1);
+        script.code = () -> {
+            Cart cart = cartOfManyLines();
+            shop.change(cart, REVERSAL, 1);
+            Workflows.sleep(HOUR);
+            return cart.toString();
+        };
+        start(this::run);
+        redeploy();
+
+        assertThat(find("script", "k").await(HOUR)).isEqualTo(plain.toString());
+    }
+
+    private static Cart cartOfManyLines() {
+        Cart cart = new Cart();
+        for (int cents = 1; cents < 100; cents++) {
+            cart.lines.add(new Line());
+            cart.lines.get(cents).cents = cents;
+        }
+        return cart;
     }
 
     @Test

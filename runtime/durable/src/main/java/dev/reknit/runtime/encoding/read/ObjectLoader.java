@@ -267,7 +267,7 @@ public final class ObjectLoader implements ReadContext {
         ByteInput in = new ByteInput(bytes, from, to);
         stored.valueSkipper().fields(call.descriptor, in, /* numbers= */ null);
         stored.replaceObjects(bytes, in);
-        bound.forEach((number, object) -> slots.objects[slots.of(number)] = object);
+        bound.forEach((number, object) -> slots.bind(number, object));
         forgetPreviousCall();
         return (@Nullable Object[]) ApplicationCode.run(() -> {
             StateReader.Place place = reader.leave();
@@ -426,7 +426,8 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public Object bindIfAbsent(long number, Object empty) {
-        Object existing = slots.objects[stored.slot(number)];
+        int slot = stored.slot(number); // May replace the array.
+        Object existing = slots.objects[slot];
         if (existing == null) {
             refill(number, empty);
         }

@@ -71,6 +71,12 @@ public final class Slots {
         created.set(slot);
     }
 
+    /** Makes an existing object that of a number. */
+    public void bind(long number, Object object) {
+        int slot = of(number); // May replace the array.
+        objects[slot] = object;
+    }
+
     public boolean isCreated(int slot) {
         return created.get(slot);
     }

@@ -14,7 +14,9 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -55,6 +57,11 @@ class ManyCallsTest {
         }
 
         @Journaled
+        void addToEach(List<Cell> some) {
+            some.forEach(each -> each.add(1));
+        }
+
+        @Journaled
         long total(boolean fails) {
             sum += cells.values().stream().mapToLong(each -> each.value).sum();
             if (fails) {
@@ -91,6 +98,17 @@ class ManyCallsTest {
             sheet.enter(at);
         }
         assertTotalAfterACrash(world, sheet.total(false), MANY + 12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 100})
+    void pendingCommandWithPartsAsArguments_isReplayedOnThoseParts(int count) {
+        World world = world();
+        Sheet sheet = new Sheet();
+        IntStream.range(0, count).forEach(sheet::enter);
+        sheet.addToEach(
+                new ArrayList<>(IntStream.range(0, count).mapToObj(sheet::cell).toList()));
+        assertTotalAfterACrash(world, 0, 2L * count);
     }
 
     @Test
