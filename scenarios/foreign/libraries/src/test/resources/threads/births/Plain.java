@@ -10,15 +10,15 @@ public final class Plain {
 
     /** Returns the number of references in the undo log. */
     public static int logSize() {
-        return UndoLog.current().mark();
+        return UndoLog.current().endPosition();
     }
 
     /** Makes the running call a long one, whose repeated writes are dropped. */
     public static void pad(int references) {
         UndoLog log = UndoLog.current();
-        log.begin(references, 0);
+        log.beginEntry(references, 0);
         for (int i = 0; i < references; i++) log.put(null);
-        log.end(new Undo() {
+        log.endEntry(new Undo() {
             @Override
             protected void undo(UndoLog same) {}
         });

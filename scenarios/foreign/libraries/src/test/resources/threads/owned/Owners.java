@@ -227,7 +227,7 @@ public class Owners {
 
     /** Runs code, and rolls back to a savepoint before it, as the JDBC module does. */
     private static void undone(Runnable body) {
-        UndoPoint point = UndoLog.current().unit().setUndoPoint();
+        UndoPoint point = UndoLog.current().transaction().setUndoPoint();
         point.copyPartsInUse();
         body.run();
         if (!point.rollBack()) {

@@ -9,7 +9,7 @@ public final class Savepoint {
     private static final ThreadLocal<RuntimeException> FAILURE = new ThreadLocal<>();
 
     public static void set() {
-        POINT.set(UndoLog.current().unit().setUndoPoint());
+        POINT.set(UndoLog.current().transaction().setUndoPoint());
         POINT.get().copyPartsInUse();
     }
 

@@ -195,7 +195,8 @@ class EditedClassesTest {
     void wrapper_isSavedAgainAfterRecovery_andAsDataInStateThatIsNotExclusive(Way way) throws Exception {
         Project project = new Project(way, folder).module("""
             package com.acme.app;
-            import dev.reknit.runtime.encoding.*;
+            import dev.reknit.runtime.encoding.types.*;
+            import dev.reknit.runtime.encoding.write.*;
             @Checkpointed public class Main {
                 record Flip(Comparator<Integer> order) implements Comparator<Integer> {
                     public int compare(Integer a, Integer b) { return order.compare(b, a); }
