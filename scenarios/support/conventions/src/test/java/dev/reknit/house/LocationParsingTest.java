@@ -32,8 +32,8 @@ class LocationParsingTest {
             ClassScan new File location.toURI
             LoadedLibraries Path.of new
             MissingWeaving Path.of URI.create
-            Place new File directory
-            Place new File new
+            ClassPathEntry new File directory
+            ClassPathEntry new File new
             PrepareMojo Path.of project.getBuild
             ReknitAgent new File source.getLocation
             ApplicationClasses Path.of jar.getJarFileURL
@@ -44,7 +44,7 @@ class LocationParsingTest {
             # Derived from a location that is already parsed.
             BackupRepository Path.of folder.toString
             FolderStoreProvider new File new
-            Machine new FileInputStream file
+            RatisStateMachine new FileInputStream file
             Predecessor Path.of location
             S3Site URI.create endpoint
             SiteAddress new URI text
