@@ -46,11 +46,12 @@
         <unpublished>false</unpublished>
         <maven.install.skip>${unpublished}</maven.install.skip>
         <maven.deploy.skip>${unpublished}</maven.deploy.skip>
-        <!-- A newer JDK beside the one that builds, for the profile below. -->
-        <newer.java>false</newer.java>
-        <smoke.newer.java.phase>none</smoke.newer.java.phase>
-        <newer.java.phase>none</newer.java.phase>
-        <newer.java.home>${java.home}/../temurin-25-jdk-amd64</newer.java.home>
+        <!-- JDK 17 beside the one that builds, for the profile below. -->
+        <older.java>false</older.java>
+        <smoke.older.java.phase>none</smoke.older.java.phase>
+        <older.java.phase>none</older.java.phase>
+        <older.java.home>${java.home}/../java-17-openjdk-amd64</older.java.home>
+        <!-- JDK 25 builds Reknit. Applications can run it on Java 17 and later. -->
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
@@ -69,7 +70,7 @@
         <verify.phase>integration-test</verify.phase>
         <full.phase>none</full.phase>
         <slow.phase>none</slow.phase>
-        <slow.newer.java.phase>none</slow.newer.java.phase>
+        <slow.older.java.phase>none</slow.older.java.phase>
         <!-- -Plint, -Pfull and -Pslow check the format, and run Error Prone. The default option has no effect. -->
         <lint.phase>none</lint.phase>
         <lint.option>-Werror</lint.option>
@@ -557,16 +558,16 @@
                         <configuration>
                             <rules>
                                 <requireMavenVersion>
-                                    <version>[3.8,)</version>
+                                    <version>[3.10,)</version>
                                 </requireMavenVersion>
                                 <requireJavaVersion>
-                                    <version>[17,)</version>
+                                    <version>[25,)</version>
                                 </requireJavaVersion>
                             </rules>
                         </configuration>
                     </execution>
                     <execution>
-                        <id>newer-java</id>
+                        <id>older-java</id>
                         <phase>integration-test</phase>
                         <inherited>false</inherited>
                         <goals>
@@ -577,9 +578,9 @@
                             <rules>
                                 <requireProperty>
                                     <level>WARN</level>
-                                    <property>newer.java</property>
+                                    <property>older.java</property>
                                     <regex>true</regex>
-                                    <regexMessage>SKIPPED: the tests on a newer JDK. Name one by -Pnewer-java -Dnewer.java.home=FOLDER.</regexMessage>
+                                    <regexMessage>SKIPPED: the tests on JDK 17. Name one by -Polder-java -Dolder.java.home=FOLDER.</regexMessage>
                                 </requireProperty>
                             </rules>
                         </configuration>
@@ -700,18 +701,18 @@
                 <module>gradle-plugin/marker</module>
             </modules>
         </profile>
-        <!-- Runs behaviours and woven classes on a newer JDK, too. Elsewhere: -Pnewer-java -Dnewer.java.home=... -->
+        <!-- Runs behaviours and woven classes on JDK 17, too. Elsewhere: -Polder-java -Dolder.java.home=... -->
         <profile>
-            <id>newer-java</id>
+            <id>older-java</id>
             <activation>
                 <file>
-                    <exists>${java.home}/../temurin-25-jdk-amd64/bin/java</exists>
+                    <exists>${java.home}/../java-17-openjdk-amd64/bin/java</exists>
                 </file>
             </activation>
             <properties>
-                <newer.java>true</newer.java>
-                <smoke.newer.java.phase>${verify.phase}</smoke.newer.java.phase>
-                <newer.java.phase>${full.phase}</newer.java.phase>
+                <older.java>true</older.java>
+                <smoke.older.java.phase>${verify.phase}</smoke.older.java.phase>
+                <older.java.phase>${full.phase}</older.java.phase>
             </properties>
         </profile>
         <!-- -Dtest=NAMES runs these tests in the phase "test", whatever their tier. -->
@@ -899,7 +900,7 @@
                 <lint.option>${errorprone.option}</lint.option>
                 <full.phase>integration-test</full.phase>
                 <slow.phase>${integration.phase}</slow.phase>
-                <slow.newer.java.phase>${newer.java.phase}</slow.newer.java.phase>
+                <slow.older.java.phase>${older.java.phase}</slow.older.java.phase>
                 <reknit.slow>true</reknit.slow>
                 <reknit.seed></reknit.seed>
                 <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>

@@ -13,7 +13,7 @@
     <description>Weaves the classes of a Maven project after they are compiled.</description>
 
     <prerequisites>
-        <maven>3.8.1</maven>
+        <maven>3.10.0</maven>
     </prerequisites>
 
     <properties>

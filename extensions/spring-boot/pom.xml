@@ -345,7 +345,7 @@
                 <configuration>
                     <systemPropertyVariables>
                         <reknit.test.agentJar>${project.basedir}/../../agent/target/reknit-agent.jar</reknit.test.agentJar>
-                        <reknit.test.newerJava>${newer.java.home}</reknit.test.newerJava>
+                        <reknit.test.olderJava>${older.java.home}</reknit.test.olderJava>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

@@ -90,14 +90,14 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <executions>
                     <execution>
-                        <id>newer-java</id>
-                        <phase>${newer.java.phase}</phase>
+                        <id>older-java</id>
+                        <phase>${older.java.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <jvm>${newer.java.home}/bin/java</jvm>
-                            <reportNameSuffix>newer-java</reportNameSuffix>
+                            <jvm>${older.java.home}/bin/java</jvm>
+                            <reportNameSuffix>older-java</reportNameSuffix>
                             <includes>
                                 <include>DirectCommitTest</include>
                                 <include>InterruptedCallersTest</include>

@@ -159,12 +159,11 @@
                 <executions>
                     <execution>
                         <id>virtual-threads</id>
-                        <phase>${newer.java.phase}</phase>
+                        <phase>${full.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <jvm>${newer.java.home}/bin/java</jvm>
                             <reportNameSuffix>virtual-threads</reportNameSuffix>
                             <includes>
                                 <include>${virtual.threads.tests}</include>

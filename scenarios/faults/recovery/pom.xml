@@ -79,7 +79,7 @@
                         <reknit.programs.woven>${programs.woven}</reknit.programs.woven>
                         <reknit.programs.plain>${project.build.outputDirectory}</reknit.programs.plain>
                         <reknit.programs.agent>${reknit.agent.jar}</reknit.programs.agent>
-                        <reknit.programs.newer>${newer.java.home}</reknit.programs.newer>
+                        <reknit.programs.older>${older.java.home}</reknit.programs.older>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

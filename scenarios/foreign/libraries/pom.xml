@@ -298,7 +298,7 @@
                     <systemPropertyVariables>
                         <reknit.libraries.agent>${reknit.agent.jar}</reknit.libraries.agent>
                         <reknit.libraries.jdbc>${project.basedir}/../../../extensions/jdbc/target/classes</reknit.libraries.jdbc>
-                        <reknit.libraries.newer>${newer.java.home}</reknit.libraries.newer>
+                        <reknit.libraries.older>${older.java.home}</reknit.libraries.older>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

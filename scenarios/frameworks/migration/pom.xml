@@ -78,7 +78,7 @@
         </dependency>
         <dependency>
             <groupId>org.openrewrite</groupId>
-            <artifactId>rewrite-java-17</artifactId>
+            <artifactId>rewrite-java-25</artifactId>
             <version>${rewrite.version}</version>
             <scope>test</scope>
         </dependency>

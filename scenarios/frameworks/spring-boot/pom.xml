@@ -18,7 +18,7 @@
         <!-- The logging library that this Spring Boot comes with. -->
         <logback.version>1.5.38</logback.version>
         <postgresql.version>42.7.14</postgresql.version>
-        <newer.java.shop.phase>none</newer.java.shop.phase>
+        <older.java.shop.phase>none</older.java.shop.phase>
         <woven.classes>${project.build.directory}/woven-classes</woven.classes>
         <!-- How long a test waits for what must come, in seconds. -->
         <shop.wait>60</shop.wait>
@@ -242,17 +242,17 @@
                             <goal>verify</goal>
                         </goals>
                     </execution>
-                    <!-- The application on the newer Java; the tests stay where they are. -->
+                    <!-- The application on Java 17; the tests stay where they are. -->
                     <execution>
-                        <id>newer-java</id>
-                        <phase>${newer.java.shop.phase}</phase>
+                        <id>older-java</id>
+                        <phase>${older.java.shop.phase}</phase>
                         <goals>
                             <goal>integration-test</goal>
                         </goals>
                         <configuration>
-                            <reportNameSuffix>newer-java</reportNameSuffix>
+                            <reportNameSuffix>older-java</reportNameSuffix>
                             <systemPropertyVariables>
-                                <shop.java.home>${newer.java.home}</shop.java.home>
+                                <shop.java.home>${older.java.home}</shop.java.home>
                             </systemPropertyVariables>
                         </configuration>
                     </execution>
@@ -263,14 +263,14 @@
 
     <profiles>
         <profile>
-            <id>newer-java</id>
+            <id>older-java</id>
             <activation>
                 <file>
-                    <exists>${java.home}/../temurin-25-jdk-amd64/bin/java</exists>
+                    <exists>${java.home}/../java-17-openjdk-amd64/bin/java</exists>
                 </file>
             </activation>
             <properties>
-                <newer.java.shop.phase>integration-test</newer.java.shop.phase>
+                <older.java.shop.phase>integration-test</older.java.shop.phase>
             </properties>
         </profile>
     </profiles>

@@ -64,27 +64,27 @@
                 </configuration>
                 <executions>
                     <execution>
-                        <id>smoke-newer-java</id>
-                        <phase>${smoke.newer.java.phase}</phase>
+                        <id>smoke-older-java</id>
+                        <phase>${smoke.older.java.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <jvm>${newer.java.home}/bin/java</jvm>
+                            <jvm>${older.java.home}/bin/java</jvm>
                             <groups>smoke</groups>
-                            <reportNameSuffix>smoke-newer-java</reportNameSuffix>
+                            <reportNameSuffix>smoke-older-java</reportNameSuffix>
                         </configuration>
                     </execution>
                     <execution>
-                        <id>newer-java</id>
-                        <phase>${newer.java.phase}</phase>
+                        <id>older-java</id>
+                        <phase>${older.java.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <jvm>${newer.java.home}/bin/java</jvm>
+                            <jvm>${older.java.home}/bin/java</jvm>
                             <groups>!smoke</groups>
-                            <reportNameSuffix>newer-java</reportNameSuffix>
+                            <reportNameSuffix>older-java</reportNameSuffix>
                             <excludes combine.self="override"/>
                         </configuration>
                     </execution>

@@ -59,14 +59,14 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <executions>
                     <execution>
-                        <id>newer-java</id>
-                        <phase>${slow.newer.java.phase}</phase>
+                        <id>older-java</id>
+                        <phase>${slow.older.java.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <jvm>${newer.java.home}/bin/java</jvm>
-                            <reportNameSuffix>newer-java</reportNameSuffix>
+                            <jvm>${older.java.home}/bin/java</jvm>
+                            <reportNameSuffix>older-java</reportNameSuffix>
                         </configuration>
                     </execution>
                 </executions>

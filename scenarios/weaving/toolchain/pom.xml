@@ -104,7 +104,6 @@
                     <dependenciesToScan combine.self="override"/>
                     <systemPropertyVariables>
                         <reknit.toolchain.agent>${reknit.agent.jar}</reknit.toolchain.agent>
-                        <reknit.toolchain.newer>${newer.java.home}</reknit.toolchain.newer>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

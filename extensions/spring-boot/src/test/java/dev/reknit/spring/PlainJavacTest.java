@@ -177,10 +177,10 @@ class PlainJavacTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void onNewerJava_retriesAndKeepsStateOverARestart(boolean agentFirst) throws Exception {
-        String newer = System.getProperty("reknit.test.newerJava");
-        assumeTrue(Files.isDirectory(Path.of(newer)), "no newer JDK is installed");
-        retriesAndKeepsState(newer, agentFirst ? AGENT + File.pathSeparator + classPath : withAgent());
+    void onJava17_retriesAndKeepsStateOverARestart(boolean agentFirst) throws Exception {
+        String older = System.getProperty("reknit.test.olderJava");
+        assumeTrue(Files.isDirectory(Path.of(older)), "JDK 17 is not installed");
+        retriesAndKeepsState(older, agentFirst ? AGENT + File.pathSeparator + classPath : withAgent());
     }
 
     private void retriesAndKeepsState(String java, String path) throws Exception {

@@ -167,6 +167,7 @@ public final class Environment {
      * Receives two callbacks of the metrics, and two of the system scheduler. Each has its own interface. They share a
      * class because one class loads faster than four lambdas.
      */
+    @SuppressWarnings("overloads") // No caller passes a lambda to andThen.
     private final class Callbacks implements Runnable, BiConsumer<Object, Throwable>, IntConsumer, Consumer<Throwable> {
         /** Called by the metrics when the counting of successes is switched on or off. */
         @Override

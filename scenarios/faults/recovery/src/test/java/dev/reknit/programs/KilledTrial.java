@@ -132,10 +132,10 @@ final class KilledTrial {
 
     private ProcessBuilder builder(Leg leg) {
         boolean byAgent = number % 6 >= 4;
-        String newer = System.getProperty("reknit.programs.newer", "");
-        boolean isNewer = number % 2 == 1 && new File(newer, "bin/java").exists();
+        String older = System.getProperty("reknit.programs.older", "");
+        boolean isOlder = number % 2 == 1 && new File(older, "bin/java").exists();
         number++;
-        String home = isNewer ? newer : System.getProperty("java.home");
+        String home = isOlder ? older : System.getProperty("java.home");
         ChildJvm jvm = ChildJvm.java(Path.of(home))
                 .options(
                         "-Dreknit.store.default.folder=" + folder.resolve("store"),

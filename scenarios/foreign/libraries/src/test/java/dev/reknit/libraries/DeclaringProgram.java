@@ -26,7 +26,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A program with a {@code reknit.properties} on its class path. The agent runs on the newer JDK, if there is one. */
+/** A program with a {@code reknit.properties} on its class path. The agent runs on JDK 17, if that is installed. */
 final class DeclaringProgram {
     private static final Pattern LINE = Pattern.compile("(?m)reknit/ephemeral = [\\w.$]+$");
     private static final Pattern MAIN = Pattern.compile("public class (\\w+)");
@@ -98,9 +98,9 @@ final class DeclaringProgram {
 
     /** Runs the main class, and returns its stdout, followed by its stderr if it has failed. */
     String run(boolean isVerified, String... arguments) throws Exception {
-        Path newer = Path.of(System.getProperty("reknit.libraries.newer", ""));
+        Path older = Path.of(System.getProperty("reknit.libraries.older", ""));
         ChildJvm jvm =
-                way == Way.AGENT && Files.exists(newer.resolve("bin/java")) ? ChildJvm.java(newer) : ChildJvm.java();
+                way == Way.AGENT && Files.exists(older.resolve("bin/java")) ? ChildJvm.java(older) : ChildJvm.java();
         if (way == Way.AGENT) {
             jvm.options("-javaagent:" + System.getProperty("reknit.libraries.agent") + "=state=none");
         }

@@ -26,8 +26,8 @@ class LibraryStateTest {
     @SlowExcept(2)
     void failuresKillsAndShutdowns_leaveEveryTypeEqualToTheModel(Program.Way way) throws Exception {
         Program program = new Program(way, folder, "libraries", "dependency");
-        String newer = System.getProperty("reknit.libraries.newer", "");
-        boolean hasNewer = Files.exists(Path.of(newer, "bin", "java"));
+        String older = System.getProperty("reknit.libraries.older", "");
+        boolean hasOlder = Files.exists(Path.of(older, "bin", "java"));
 
         assertThat(program.problems())
                 .allMatch(each -> each.contains("inherits com.acme.Holdings.change")
@@ -42,7 +42,7 @@ class LibraryStateTest {
         }
         String from = full ? "6" : "1";
         String to = full ? "8" : "2";
-        assertThat(program.runOn(hasNewer ? newer : System.getProperty("java.home"), "Libraries", from, to, "more"))
+        assertThat(program.runOn(hasOlder ? older : System.getProperty("java.home"), "Libraries", from, to, "more"))
                 .containsExactly(
                         "checked " + to,
                         "an unused library object is written 0 times",

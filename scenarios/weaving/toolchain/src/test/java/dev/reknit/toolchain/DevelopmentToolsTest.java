@@ -197,8 +197,6 @@ class DevelopmentToolsTest {
 
     @Test
     void aotCacheTrainedWithoutTheAgent_isNamedInTheError() throws Exception {
-        Path java = Path.of(System.getProperty("reknit.toolchain.newer", "none"));
-        Assumptions.assumeTrue(Files.isDirectory(java.resolve("bin")), "the AOT cache needs the newer JDK");
         Build build = new Build(folder, Map.of("Main", """
                 @dev.reknit.Checkpointed public class Main {
                     private int count;
@@ -210,14 +208,14 @@ class DevelopmentToolsTest {
         List<String> main = List.of("--add-modules=java.instrument", "-jar", "app.jar");
         String agent = "-javaagent:" + System.getProperty("reknit.toolchain.agent");
         Build.run(
-                ChildJvm.java(java)
+                ChildJvm.java()
                         .shortLived(false)
                         .options("-XX:AOTCacheOutput=app.aot")
                         .command(main),
                 folder);
 
         assertThat(Build.run(
-                        ChildJvm.java(java)
+                        ChildJvm.java()
                                 .shortLived(false)
                                 .options("-XX:AOTCache=app.aot", agent)
                                 .command(main),

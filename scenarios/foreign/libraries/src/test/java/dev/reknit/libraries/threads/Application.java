@@ -30,7 +30,6 @@ final class Application {
     static final Path RESOURCES = Path.of("src/test/resources/threads");
     static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
-    private static final Path NEWER_JAVA = Path.of(System.getProperty("reknit.libraries.newer", ""));
     private static final String DATABASE = "jdbc:h2:./database;WRITE_DELAY=0;RETENTION_TIME=0;LOCK_TIMEOUT=60000";
     private static final String IMPORTS = """
             import dev.reknit.*;
@@ -48,11 +47,7 @@ final class Application {
         PLUGIN,
         AGENT,
         VIRTUAL_THREADS,
-        SHARED_STORE;
-
-        boolean isAvailable() {
-            return this != VIRTUAL_THREADS || Files.exists(NEWER_JAVA.resolve("bin/java"));
-        }
+        SHARED_STORE
     }
 
     private final Path folder;
@@ -126,7 +121,7 @@ final class Application {
                 ChildJvm.java()
                         .options("-javaagent:" + System.getProperty("reknit.libraries.agent")
                                 + "=exclude=org.library.*");
-            case VIRTUAL_THREADS -> ChildJvm.java(NEWER_JAVA).options("-Dthreads.virtual=true");
+            case VIRTUAL_THREADS -> ChildJvm.java().options("-Dthreads.virtual=true");
             case SHARED_STORE ->
                 ChildJvm.java()
                         .options(

@@ -34,7 +34,6 @@ class ChangedKeysTest {
     @EnumSource(names = {"PLUGIN", "AGENT", "VIRTUAL_THREADS"})
     @SlowExcept(1)
     void randomCalls_leaveEachTableAsItWas(Setup setup) throws Exception {
-        assumeTrue(setup.isAvailable(), "needs the newer JDK");
 
         assertThat(application.run(setup, "com.acme.Tables", Application.SLOW ? "12500" : "1500", SEED))
                 .containsExactly("enough rollbacks: true");

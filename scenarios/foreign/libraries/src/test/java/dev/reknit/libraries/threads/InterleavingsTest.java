@@ -113,7 +113,6 @@ class InterleavingsTest {
     @EnumSource
     @SlowExcept({1, 4})
     void writeOfAnotherThread_staysOrIsReported(Setup setup) throws Exception {
-        assumeTrue(setup.isAvailable(), "needs the newer JDK");
         List<Cell> selected =
                 cells.stream().filter(each -> runsIn(setup, each.shape())).toList();
         Path directory = application.directory(setup);

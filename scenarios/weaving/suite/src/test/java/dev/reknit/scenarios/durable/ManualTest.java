@@ -33,13 +33,13 @@ class ManualTest {
     @TempDir
     Path folder;
 
-    /** The current Java, and a newer one if it is installed. */
+    /** The current Java, and Java 17 if it is installed. */
     private static List<Path> javas() throws IOException {
         Set<Path> javas = new LinkedHashSet<>(
                 List.of(Path.of(System.getProperty("java.home")).toRealPath()));
-        Path newer = Path.of(System.getProperty("reknit.scenarios.newerJava", "none"));
-        if (Files.exists(newer)) {
-            javas.add(newer.toRealPath());
+        Path older = Path.of(System.getProperty("reknit.scenarios.olderJava", "none"));
+        if (Files.exists(older)) {
+            javas.add(older.toRealPath());
         }
         return List.copyOf(javas);
     }
