@@ -86,35 +86,34 @@
 
         <!-- Dependencies of an application at run time. -->
         <aspectj.version>1.9.27</aspectj.version>
-        <byte-buddy.version>1.18.17</byte-buddy.version>
+        <byte-buddy.version>1.18.18</byte-buddy.version>
         <caffeine.version>3.3.1</caffeine.version>
         <jspecify.version>1.0.1</jspecify.version>
         <slf4j.version>2.0.20</slf4j.version>
-        <log4j.version>2.24.3</log4j.version>
+        <log4j.version>2.26.1</log4j.version>
         <microprofile-fault-tolerance.version>4.1.2</microprofile-fault-tolerance.version>
         <picocli.version>4.7.7</picocli.version>
         <postgresql.version>42.7.15</postgresql.version>
-        <h2.version>2.3.232</h2.version>
-        <rewrite.version>8.89.0</rewrite.version>
-        <spring-boot.version>4.2.0</spring-boot.version>
-        <jackson.version>2.22.4</jackson.version>
+        <h2.version>2.6.260</h2.version>
+        <rewrite.version>8.90.2</rewrite.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
+        <jackson.version>2.23.1</jackson.version>
 
         <!-- What the build and its tests need. -->
-        <archunit.version>1.5.0</archunit.version>
+        <archunit.version>1.5.1</archunit.version>
         <assertj.version>3.27.7</assertj.version>
-        <awaitility.version>4.3.0</awaitility.version>
-        <errorprone.version>2.42.0</errorprone.version>
+        <awaitility.version>4.4.1</awaitility.version>
+        <errorprone.version>2.54.0</errorprone.version>
         <!-- jqwik 1.10 can print unrelated text into the output of tests. -->
         <jqwik.version>1.9.3</jqwik.version>
         <junit.version>6.1.3</junit.version>
         <lincheck.version>3.7</lincheck.version>
-        <logback.version>1.6.6</logback.version>
-        <reactor.version>3.9.0</reactor.version>
-        <nullaway.version>0.14.3</nullaway.version>
+        <logback.version>1.6.10</logback.version>
+        <reactor.version>3.9.1</reactor.version>
+        <nullaway.version>0.14.4</nullaway.version>
         <smallrye-config.version>3.13.4</smallrye-config.version>
         <weld.version>5.1.6.Final</weld.version>
-        <!-- 7.0.10 is not published whole. -->
-        <spring.version>7.0.9</spring.version>
+        <spring.version>7.1.1</spring.version>
         <palantir.version>2.103.0</palantir.version>
     </properties>
 
@@ -267,7 +266,7 @@
             <dependency>
                 <groupId>com.github.luben</groupId>
                 <artifactId>zstd-jni</artifactId>
-                <version>1.5.7-28</version>
+                <version>1.6.0-3</version>
             </dependency>
             <!-- Bounded and weak maps of the runtime. -->
             <dependency>
@@ -401,12 +400,12 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-invoker-plugin</artifactId>
-                    <version>3.10.1</version>
+                    <version>3.11.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-plugin-plugin</artifactId>
-                    <version>3.15.2</version>
+                    <version>3.16.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -439,8 +438,9 @@
                             <id>default-compile</id>
                             <configuration>
                                 <compilerArgs>
-                                    <!-- Not "exports": signatures bear nullness, whose annotations no user needs. -->
-                                    <arg>-Xlint:all,-processing,-classfile,-options,-try,-exports,-missing-explicit-ctor</arg>
+                                    <!-- Not "exports": signatures bear nullness, whose annotations no user needs.
+                                         Not "this-escape": many objects create parts that refer back to them. -->
+                                    <arg>-Xlint:all,-processing,-classfile,-options,-try,-exports,-missing-explicit-ctor,-this-escape</arg>
                                     <arg>-Werror</arg>
                                     <arg>-XDcompilePolicy=simple</arg>
                                     <!-- The first string concatenation would delay an application's start by tens of milliseconds. -->
@@ -475,7 +475,7 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-surefire-plugin</artifactId>
-                    <version>3.6.1</version>
+                    <version>3.7.0</version>
                     <configuration>
                         <environmentVariables>
                             <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
@@ -530,7 +530,7 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>flatten-maven-plugin</artifactId>
-                <version>1.8.0</version>
+                <version>1.10.2</version>
                 <configuration>
                     <flattenMode>resolveCiFriendliesOnly</flattenMode>
                     <updatePomFile>true</updatePomFile>
@@ -548,7 +548,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
-                <version>3.7.0</version>
+                <version>3.8.0</version>
                 <executions>
                     <execution>
                         <id>requirements</id>
@@ -590,7 +590,7 @@
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>
-                <version>3.11.0</version>
+                <version>3.12.0</version>
                 <configuration>
                     <java>
                         <includes>
@@ -657,7 +657,7 @@
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>buildnumber-maven-plugin</artifactId>
-                        <version>3.3.1</version>
+                        <version>3.5.0</version>
                         <executions>
                             <execution>
                                 <id>commit</id>
@@ -795,7 +795,7 @@
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-source-plugin</artifactId>
-                        <version>3.4.0</version>
+                        <version>3.5.0</version>
                         <configuration>
                             <skipSource>${unpublished}</skipSource>
                         </configuration>

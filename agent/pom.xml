@@ -16,9 +16,9 @@
     <properties>
         <forkCount>${test.jvms}</forkCount>
         <shaded>dev.reknit.agent.shaded</shaded>
-        <spring-boot.version>4.1.2</spring-boot.version>
-        <jacoco-agent.version>0.8.15</jacoco-agent.version>
-        <opentelemetry-agent.version>2.33.1</opentelemetry-agent.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
+        <jacoco-agent.version>0.8.16</jacoco-agent.version>
+        <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
     </properties>
 
     <dependencies>
@@ -198,7 +198,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
-                <version>3.6.1</version>
+                <version>3.7.0</version>
                 <configuration>
                     <!-- Tests see the module's classes as they were compiled; the JVMs that they start, the jar. -->
                     <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -206,6 +206,7 @@
                     <systemPropertyVariables>
                         <reknit.slow>${reknit.slow}</reknit.slow>
                         <reknit.agent.jar>${project.build.directory}/reknit-agent.jar</reknit.agent.jar>
+                        <reknit.test.olderJava>${older.java.home}</reknit.test.olderJava>
                     </systemPropertyVariables>
                     <trimStackTrace>false</trimStackTrace>
                 </configuration>

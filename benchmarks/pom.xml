@@ -20,21 +20,22 @@
         <jmh.version>1.37</jmh.version>
         <!-- What ours is measured against. -->
         <resilience4j.version>2.4.0</resilience4j.version>
-        <micrometer.version>1.18.0</micrometer.version>
+        <micrometer.version>1.18.1</micrometer.version>
         <failsafe.version>3.3.2</failsafe.version>
-        <grpc.version>1.85.1</grpc.version>
-        <spring-cloud-loadbalancer.version>5.0.5</spring-cloud-loadbalancer.version>
-        <smallrye-fault-tolerance.version>6.11.2</smallrye-fault-tolerance.version>
-        <spring.version>7.0.10</spring.version>
+        <grpc.version>1.86.0</grpc.version>
+        <spring-cloud-loadbalancer.version>5.1.1</spring-cloud-loadbalancer.version>
+        <smallrye-fault-tolerance.version>7.1.1</smallrye-fault-tolerance.version>
+        <spring.version>7.1.1</spring.version>
         <jcabi-aspects.version>0.26.0</jcabi-aspects.version>
-        <kryo.version>5.6.2</kryo.version>
-        <fory.version>1.6.0</fory.version>
+        <kryo.version>5.7.1</kryo.version>
+        <fory.version>1.7.8</fory.version>
+        <!-- 7.3.4 is not published whole. -->
         <narayana.version>7.3.3.Final</narayana.version>
-        <agroal.version>3.2.1</agroal.version>
-        <vavr.version>1.0.1</vavr.version>
-        <rocksdb.version>11.8.1</rocksdb.version>
-        <h2.version>2.4.240</h2.version>
-        <sqlite.version>3.54.1.0</sqlite.version>
+        <agroal.version>3.3</agroal.version>
+        <vavr.version>1.1.0</vavr.version>
+        <rocksdb.version>11.14.0</rocksdb.version>
+        <h2.version>2.6.260</h2.version>
+        <sqlite.version>3.55.0.0</sqlite.version>
         <eclipsestore.version>2.1.3</eclipsestore.version>
         <dbos.version>1.1.0-m6</dbos.version>
     </properties>
@@ -136,7 +137,7 @@
         <dependency>
             <groupId>io.smallrye.reactive</groupId>
             <artifactId>mutiny</artifactId>
-            <version>3.1.1</version>
+            <version>3.3.2</version>
         </dependency>
         <dependency>
             <groupId>io.github.resilience4j</groupId>
@@ -226,7 +227,7 @@
         <dependency>
             <groupId>net.javacrumbs.shedlock</groupId>
             <artifactId>shedlock-provider-jdbc-template</artifactId>
-            <version>6.10.0</version>
+            <version>7.12.0</version>
         </dependency>
         <dependency>
             <groupId>com.zaxxer</groupId>

@@ -138,7 +138,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
-                <version>3.6.1</version>
+                <version>3.7.0</version>
                 <configuration>
                     <!-- Tests see the module's classes as they were compiled; the JVMs that they start, the jar. -->
                     <classesDirectory>${project.build.outputDirectory}</classesDirectory>

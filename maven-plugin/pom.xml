@@ -17,8 +17,8 @@
     </prerequisites>
 
     <properties>
-        <maven.version>3.9.12</maven.version>
-        <maven-plugin-annotations.version>3.15.2</maven-plugin-annotations.version>
+        <maven.version>3.10.3</maven.version>
+        <maven-plugin-annotations.version>3.16.0</maven-plugin-annotations.version>
     </properties>
 
     <dependencies>

@@ -40,6 +40,13 @@
             <artifactId>jspecify</artifactId>
             <scope>provided</scope>
         </dependency>
+        <!-- The compiler reads these annotations in Byte Buddy's classes. -->
+        <dependency>
+            <groupId>com.google.code.findbugs</groupId>
+            <artifactId>jsr305</artifactId>
+            <version>3.0.2</version>
+            <scope>provided</scope>
+        </dependency>
         <!-- Draws the programs of the twin tests, and shrinks those that fail. -->
         <dependency>
             <groupId>net.jqwik</groupId>
@@ -117,7 +124,7 @@
                 <dependency>
                     <groupId>org.hibernate.orm</groupId>
                     <artifactId>hibernate-core</artifactId>
-                    <version>7.4.6.Final</version>
+                    <version>7.4.18.Final</version>
                     <scope>test</scope>
                 </dependency>
                 <dependency>
@@ -129,7 +136,7 @@
                 <dependency>
                     <groupId>org.jetbrains.kotlin</groupId>
                     <artifactId>kotlin-stdlib</artifactId>
-                    <version>2.4.21</version>
+                    <version>2.5.0</version>
                     <scope>test</scope>
                 </dependency>
             </dependencies>

@@ -20,7 +20,7 @@
         <dependency>
             <groupId>io.smallrye.reactive</groupId>
             <artifactId>mutiny</artifactId>
-            <version>3.1.1</version>
+            <version>3.3.2</version>
             <optional>true</optional>
         </dependency>
         <dependency>
@@ -32,6 +32,7 @@
         <dependency>
             <groupId>io.vertx</groupId>
             <artifactId>vertx-core</artifactId>
+            <!-- The oldest supported line, as is that of Lettuce, which shares its Netty in the tests. -->
             <version>4.5.27</version>
             <optional>true</optional>
         </dependency>
@@ -50,7 +51,7 @@
         <dependency>
             <groupId>org.jetbrains.kotlinx</groupId>
             <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-            <version>1.10.2</version>
+            <version>1.11.0</version>
             <optional>true</optional>
         </dependency>
         <dependency>

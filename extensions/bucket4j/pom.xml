@@ -15,6 +15,7 @@
         <!-- All tests here are integration tests: they start PostgreSQL. -->
         <unit.phase>none</unit.phase>
         <integration.groups>!smoke</integration.groups>
+        <!-- The newest that is published with its PostgreSQL module. -->
         <bucket4j.version>8.18.0</bucket4j.version>
     </properties>
 

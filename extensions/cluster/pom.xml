@@ -14,6 +14,7 @@
     <properties>
         <smoke.phase>${verify.phase}</smoke.phase>
         <forkCount>${test.jvms}</forkCount>
+        <!-- 3.3.1 is not published whole. -->
         <ratis.version>3.3.0</ratis.version>
         <!-- Three members in one JVM are short-lived and have many threads. -->
         <argLine>-XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=4 -Xmx768m</argLine>
@@ -45,7 +46,7 @@
         <dependency>
             <groupId>org.wildfly.security</groupId>
             <artifactId>wildfly-elytron-x500-cert</artifactId>
-            <version>2.6.4.Final</version>
+            <version>2.9.4.Final</version>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>

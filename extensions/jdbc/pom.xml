@@ -14,8 +14,8 @@
     <properties>
         <smoke.phase>${verify.phase}</smoke.phase>
         <forkCount>${test.jvms}</forkCount>
-        <agroal.version>3.2.1</agroal.version>
-        <spring.version>7.0.10</spring.version>
+        <agroal.version>3.3</agroal.version>
+        <spring.version>7.1.1</spring.version>
     </properties>
 
     <dependencies>
@@ -93,19 +93,19 @@
         <dependency>
             <groupId>org.mariadb.jdbc</groupId>
             <artifactId>mariadb-java-client</artifactId>
-            <version>3.5.6</version>
+            <version>4.0.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>com.mysql</groupId>
             <artifactId>mysql-connector-j</artifactId>
-            <version>9.4.0</version>
+            <version>26.10.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>com.google.guava</groupId>
             <artifactId>guava</artifactId>
-            <version>33.5.0-jre</version>
+            <version>33.8.0-jre</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -160,14 +160,14 @@
         <dependency>
             <groupId>org.jboss.logging</groupId>
             <artifactId>jboss-logging</artifactId>
-            <version>3.6.1.Final</version>
+            <version>3.6.3.Final</version>
             <scope>test</scope>
         </dependency>
         <!-- Its transactions take part in atomic methods. -->
         <dependency>
             <groupId>io.github.openfeign</groupId>
             <artifactId>feign-core</artifactId>
-            <version>13.17</version>
+            <version>13.20</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -201,25 +201,25 @@
         <dependency>
             <groupId>org.hibernate.orm</groupId>
             <artifactId>hibernate-core</artifactId>
-            <version>7.4.6.Final</version>
+            <version>7.4.18.Final</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.flywaydb</groupId>
             <artifactId>flyway-core</artifactId>
-            <version>11.14.1</version>
+            <version>13.15.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.flywaydb</groupId>
             <artifactId>flyway-database-postgresql</artifactId>
-            <version>11.14.1</version>
+            <version>13.15.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.flywaydb</groupId>
             <artifactId>flyway-mysql</artifactId>
-            <version>11.14.1</version>
+            <version>13.15.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -20,13 +20,13 @@
         <dependency>
             <groupId>org.jetbrains.kotlinx</groupId>
             <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-            <version>1.10.2</version>
+            <version>1.11.0</version>
         </dependency>
         <!-- Reports whether a result of a value class is nullable. -->
         <dependency>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-metadata-jvm</artifactId>
-            <version>2.1.0</version>
+            <version>2.5.0</version>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>

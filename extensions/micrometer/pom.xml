@@ -12,7 +12,7 @@
     <description>Gives all meters to a registry of Micrometer.</description>
 
     <properties>
-        <micrometer.version>1.18.0</micrometer.version>
+        <micrometer.version>1.18.1</micrometer.version>
     </properties>
 
     <dependencies>
@@ -33,7 +33,7 @@
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-tracing</artifactId>
-            <version>1.8.0</version>
+            <version>1.8.1</version>
             <optional>true</optional>
         </dependency>
         <dependency>

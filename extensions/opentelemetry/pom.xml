@@ -13,7 +13,7 @@
 
     <properties>
         <!-- The dependency is the newest, because Maven may select it for an application, and a newer SDK would fail on an older API. -->
-        <opentelemetry.version>1.68.0</opentelemetry.version>
+        <opentelemetry.version>1.69.1</opentelemetry.version>
         <!-- The version of Spring Boot 3.5. OldApiTest compiles the sources against it, and runs them on it. -->
         <opentelemetry.oldest>1.49.0</opentelemetry.oldest>
     </properties>

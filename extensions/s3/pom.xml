@@ -12,7 +12,7 @@
     <description>Ships stores to an S3-compatible server.</description>
 
     <properties>
-        <aws.version>2.59.7</aws.version>
+        <aws.version>2.61.10</aws.version>
     </properties>
 
     <dependencies>

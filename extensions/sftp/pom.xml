@@ -13,7 +13,7 @@
 
     <properties>
         <bouncycastle.version>1.87</bouncycastle.version>
-        <sshd.version>2.20.1</sshd.version>
+        <sshd.version>2.21.0</sshd.version>
     </properties>
 
     <dependencies>

@@ -12,7 +12,7 @@
     <description>Settings, metrics, health and endpoints for Spring Boot 3.5 and 4.</description>
 
     <properties>
-        <spring-cloud.version>2026.0.0</spring-cloud.version>
+        <spring-cloud.version>2026.0.1</spring-cloud.version>
     </properties>
 
     <dependencyManagement>
@@ -281,13 +281,13 @@
         <dependency>
             <groupId>io.agroal</groupId>
             <artifactId>agroal-pool</artifactId>
-            <version>3.2.1</version>
+            <version>3.3</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.agroal</groupId>
             <artifactId>agroal-narayana</artifactId>
-            <version>3.2.1</version>
+            <version>3.3</version>
             <scope>test</scope>
             <exclusions>
                 <exclusion>

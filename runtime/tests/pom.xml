@@ -54,7 +54,7 @@
         <dependency>
             <groupId>com.google.guava</groupId>
             <artifactId>guava</artifactId>
-            <version>33.5.0-jre</version>
+            <version>33.8.0-jre</version>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -13,8 +13,8 @@
 
     <properties>
         <woven.classes>${project.build.directory}/woven-classes</woven.classes>
-        <files.hibernate.version>7.4.6.Final</files.hibernate.version>
-        <files.spring.version>7.0.10</files.spring.version>
+        <files.hibernate.version>7.4.18.Final</files.hibernate.version>
+        <files.spring.version>7.1.1</files.spring.version>
     </properties>
 
     <dependencies>
@@ -181,7 +181,7 @@
                                 <artifactItem>
                                     <groupId>org.jetbrains.kotlin</groupId>
                                     <artifactId>kotlin-stdlib</artifactId>
-                                    <version>2.4.21</version>
+                                    <version>2.5.0</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.aspectj</groupId>
@@ -238,7 +238,7 @@
                                 <artifactItem>
                                     <groupId>org.postgresql</groupId>
                                     <artifactId>postgresql</artifactId>
-                                    <version>42.7.13</version>
+                                    <version>42.7.15</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>ch.qos.logback</groupId>

@@ -13,8 +13,8 @@
 
     <properties>
         <!-- All tests here are integration tests: they start processes. -->
-        <agroal.version>3.2.1</agroal.version>
-        <artemis.version>2.57.0</artemis.version>
+        <agroal.version>3.3</agroal.version>
+        <artemis.version>2.58.0</artemis.version>
     </properties>
 
     <dependencies>
@@ -63,7 +63,7 @@
         <dependency>
             <groupId>org.jboss.logging</groupId>
             <artifactId>jboss-logging</artifactId>
-            <version>3.6.1.Final</version>
+            <version>3.6.3.Final</version>
         </dependency>
         <dependency>
             <groupId>io.agroal</groupId>
@@ -85,7 +85,7 @@
         <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2</artifactId>
-            <version>2.3.232</version>
+            <version>2.6.260</version>
             <scope>runtime</scope>
         </dependency>
         <dependency>

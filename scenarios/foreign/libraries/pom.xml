@@ -58,19 +58,19 @@
         <dependency>
             <groupId>com.google.guava</groupId>
             <artifactId>guava</artifactId>
-            <version>33.5.0-jre</version>
+            <version>33.8.0-jre</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>com.google.jimfs</groupId>
             <artifactId>jimfs</artifactId>
-            <version>1.3.1</version>
+            <version>1.3.2</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>com.google.protobuf</groupId>
             <artifactId>protobuf-java</artifactId>
-            <version>4.32.1</version>
+            <version>4.37.1</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -82,50 +82,50 @@
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-core</artifactId>
-            <version>1.18.0</version>
+            <version>1.18.1</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>it.unimi.dsi</groupId>
             <artifactId>fastutil-core</artifactId>
-            <version>8.5.15</version>
+            <version>8.5.19</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.apache.commons</groupId>
             <artifactId>commons-collections4</artifactId>
-            <version>4.5.0</version>
+            <version>4.6.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.eclipse.collections</groupId>
             <artifactId>eclipse-collections</artifactId>
-            <version>11.1.0</version>
+            <version>13.0.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-stdlib</artifactId>
-            <version>2.2.0</version>
+            <version>2.5.0</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.joda</groupId>
             <artifactId>joda-money</artifactId>
-            <version>1.0.5</version>
+            <version>2.0.3</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.roaringbitmap</groupId>
             <artifactId>RoaringBitmap</artifactId>
-            <version>1.3.0</version>
+            <version>2.0.0</version>
             <scope>test</scope>
         </dependency>
         <!-- Its components, proxies and generated subclasses are values that RemediesTest tries to save. -->
         <dependency>
             <groupId>org.springframework</groupId>
             <artifactId>spring-context</artifactId>
-            <version>7.1.0</version>
+            <version>7.1.1</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -229,12 +229,12 @@
                                 <artifactItem>
                                     <groupId>org.apache.poi</groupId>
                                     <artifactId>poi</artifactId>
-                                    <version>5.4.1</version>
+                                    <version>6.0.1</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>commons-io</groupId>
                                     <artifactId>commons-io</artifactId>
-                                    <version>2.18.0</version>
+                                    <version>2.22.0</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.apache.commons</groupId>
@@ -244,12 +244,12 @@
                                 <artifactItem>
                                     <groupId>org.apache.logging.log4j</groupId>
                                     <artifactId>log4j-api</artifactId>
-                                    <version>2.24.3</version>
+                                    <version>2.26.1</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.casbin</groupId>
                                     <artifactId>jcasbin</artifactId>
-                                    <version>1.81.0</version>
+                                    <version>1.99.0</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>com.googlecode.aviator</groupId>
@@ -259,27 +259,27 @@
                                 <artifactItem>
                                     <groupId>com.google.code.gson</groupId>
                                     <artifactId>gson</artifactId>
-                                    <version>2.11.0</version>
+                                    <version>2.15.0</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.apache.commons</groupId>
                                     <artifactId>commons-csv</artifactId>
-                                    <version>1.12.0</version>
+                                    <version>1.14.1</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>com.github.seancfoley</groupId>
                                     <artifactId>ipaddress</artifactId>
-                                    <version>5.5.1</version>
+                                    <version>5.6.2</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.quartz-scheduler</groupId>
                                     <artifactId>quartz</artifactId>
-                                    <version>2.5.0</version>
+                                    <version>2.5.2</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.jgrapht</groupId>
                                     <artifactId>jgrapht-core</artifactId>
-                                    <version>1.5.2</version>
+                                    <version>1.5.3</version>
                                 </artifactItem>
                             </artifactItems>
                         </configuration>

@@ -13,7 +13,7 @@
     <description>Calls a service with a dead instance through Spring Cloud LoadBalancer, whose presence would change the other HTTP scenarios.</description>
 
     <properties>
-        <spring-cloud.version>2026.0.0</spring-cloud.version>
+        <spring-cloud.version>2026.0.1</spring-cloud.version>
         <argLine>-Dsun.net.httpserver.nodelay=true</argLine>
     </properties>
 

@@ -13,7 +13,7 @@
     <description>Calls real servers through the clients of an unwoven Spring Boot application.</description>
 
     <properties>
-        <spring-cloud.version>2026.0.0</spring-cloud.version>
+        <spring-cloud.version>2026.0.1</spring-cloud.version>
         <!-- The tests upload more than the heap. -->
         <argLine>-Xmx128m -XX:+ExitOnOutOfMemoryError -Dsun.net.httpserver.nodelay=true</argLine>
         <!-- The differential test needs most of that heap for itself. -->

@@ -13,7 +13,7 @@
     <description>A packaged application that guards a REST client. Part of the build with -Pslow only.</description>
 
     <properties>
-        <quarkus.version>3.33.2</quarkus.version>
+        <quarkus.version>4.0.2.1</quarkus.version>
         <quarkus.analytics.disabled>true</quarkus.analytics.disabled>
         <!-- The test needs the packaged application. -->
         <unit.phase>none</unit.phase>

@@ -170,13 +170,13 @@
         <dependency>
             <groupId>io.agroal</groupId>
             <artifactId>agroal-pool</artifactId>
-            <version>3.2.1</version>
+            <version>3.3</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.agroal</groupId>
             <artifactId>agroal-narayana</artifactId>
-            <version>3.2.1</version>
+            <version>3.3</version>
             <scope>test</scope>
             <exclusions>
                 <exclusion>

@@ -13,11 +13,10 @@
     <description>An executable jar with HTTP and PostgreSQL, guarded in three ways. Part of the build with -Pslow only.</description>
 
     <properties>
-        <!-- 4.1.2 is not published whole. -->
-        <spring-boot.version>4.1.1</spring-boot.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
         <!-- The logging library that this Spring Boot comes with. -->
         <logback.version>1.5.38</logback.version>
-        <postgresql.version>42.7.14</postgresql.version>
+        <postgresql.version>42.7.15</postgresql.version>
         <older.java.shop.phase>none</older.java.shop.phase>
         <woven.classes>${project.build.directory}/woven-classes</woven.classes>
         <!-- How long a test waits for what must come, in seconds. -->
@@ -220,7 +219,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
-                <version>3.6.1</version>
+                <version>3.7.0</version>
                 <configuration>
                     <classesDirectory>${project.build.outputDirectory}</classesDirectory>
                     <systemPropertyVariables>

@@ -33,7 +33,7 @@
         <dependency>
             <groupId>org.apache.tomcat.embed</groupId>
             <artifactId>tomcat-embed-core</artifactId>
-            <version>11.0.27</version>
+            <version>11.0.30</version>
             <scope>provided</scope>
         </dependency>
         <dependency>
@@ -51,20 +51,20 @@
         <dependency>
             <groupId>org.jacoco</groupId>
             <artifactId>org.jacoco.core</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.jacoco</groupId>
             <artifactId>org.jacoco.agent</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <classifier>runtime</classifier>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.mockito</groupId>
             <artifactId>mockito-core</artifactId>
-            <version>5.24.0</version>
+            <version>5.25.0</version>
             <scope>test</scope>
         </dependency>
         <!-- Only for the build order; the child JVMs see only the -javaagent flag. -->

@@ -11,7 +11,7 @@
     <name>Reknit: Groovy</name>
 
     <properties>
-        <groovy.version>6.0.0</groovy.version>
+        <groovy.version>6.0.2</groovy.version>
     </properties>
 
     <dependencies>

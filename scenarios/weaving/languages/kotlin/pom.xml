@@ -11,7 +11,7 @@
     <name>Reknit: Kotlin</name>
 
     <properties>
-        <kotlin.version>2.4.21</kotlin.version>
+        <kotlin.version>2.5.0</kotlin.version>
         <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
         <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
         <!-- Nothing is left running behind the build. -->

@@ -5,7 +5,7 @@
     <version>1</version>
     <!-- invoker.properties sets "boot". Each Spring Boot selects its own OpenTelemetry. -->
     <properties>
-        <boot>4.2.0</boot>
+        <boot>4.2.1</boot>
         <web>webmvc</web>
         <tracing>micrometer-tracing-opentelemetry</tracing>
         <maven.compiler.source>17</maven.compiler.source>

@@ -7,7 +7,7 @@
     </parent>
     <artifactId>app</artifactId>
     <properties>
-        <kotlin.version>2.4.21</kotlin.version>
+        <kotlin.version>2.5.0</kotlin.version>
         <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
         <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     </properties>

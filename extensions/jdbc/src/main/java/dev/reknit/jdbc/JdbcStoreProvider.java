@@ -31,8 +31,6 @@ public final class JdbcStoreProvider implements StoreProvider {
     private static final String LEASE = "lease";
     private static final String TIMEOUT = "timeout";
 
-    /** An alias of the timeout. */
-
     /** For {@link java.util.ServiceLoader}. */
     public JdbcStoreProvider() {}
 

@@ -52,7 +52,10 @@ final class MockitoAccess {
     /** Mockito is asked only once it runs, because the first question would make it attach an agent to the JVM. */
     private boolean isInUse(Object object) {
         try {
-            hasAttached = hasAttached || Class.forName(DISPATCHER, false, null) != null;
+            if (!hasAttached) {
+                Class.forName(DISPATCHER, false, null);
+                hasAttached = true;
+            }
             return true;
         } catch (ClassNotFoundException notYet) {
             return Stream.of(object.getClass().getInterfaces())

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * proportional to the whole collection. Uses the output buffer as scratch space between two objects of a record, and
  * leaves no bytes in it.
  */
+@SuppressWarnings("overloads") // No caller passes a lambda to andThen.
 final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
     private final StateWriter to;
     private final InstanceLock lock;
