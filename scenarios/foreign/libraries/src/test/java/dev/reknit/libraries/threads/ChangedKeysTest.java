@@ -2,7 +2,6 @@ package dev.reknit.libraries.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.threads.Application.Setup;
