@@ -2,8 +2,7 @@
 # Measures the cold start in about a minute, and replaces its table in docs/performance/calls.md. Then prints the start
 # of a program with the agent and without, on one core. The argument "first" omits that; "all" instead runs each agent
 # once, in two more minutes, and replaces that table too.
-# REKNIT_BENCH_AOT_JVM is the java command of JDK 25 or newer, for the row with the AOT cache; by default that of
-# temurin-25-jdk-amd64 beside the measured JDK.
+# The row with the AOT cache needs JDK 25.
 # Build first: mvn package -Pjars -pl benchmarks,agent -am
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -15,18 +14,13 @@ property() {
 classes=(-cp "target/classes:$(cat target/classpath.txt)")
 java=("${REKNIT_BENCH_JVM:-java}" "${classes[@]}")
 version=$(property "${java[0]}" java.specification.version)
-aot=${REKNIT_BENCH_AOT_JVM:-$(property "${java[0]}" java.home)/../temurin-25-jdk-amd64/bin/java}
 out=target/cold-start
 rm -rf "$out"
 mkdir -p "$out"/{first,agent}/"$version"
 
 "${java[@]}" dev.reknit.benchmarks.startup.ColdStartBenchmark "$out/first/$version/cold-start.json" "$out" 7
-if command -v "$aot" > /dev/null; then
-    results=$out/first/$(property "$aot" java.specification.version)
-    mkdir -p "$results"
-    "$aot" "${classes[@]}" dev.reknit.benchmarks.startup.ColdStartBenchmark "$results/with-aot-cache.json" "$out" 7 aot
-else
-    echo "SKIPPED: the AOT cache; set REKNIT_BENCH_AOT_JVM to the java command of JDK 25"
+if [ "$version" -ge 25 ]; then
+    "${java[@]}" dev.reknit.benchmarks.startup.ColdStartBenchmark "$out/first/$version/with-aot-cache.json" "$out" 7 aot
 fi
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/first"
 "${java[@]}" dev.reknit.benchmarks.report.Report "$out/first" ../docs/performance

@@ -28,10 +28,10 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Java 17, Maven and PostgreSQL
+      - name: Install Java 17 and PostgreSQL
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven openjdk-17-jdk postgresql procps
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk postgresql procps
       - uses: actions/checkout@v4
         with:
           # The manual of the last release comes from the history.
@@ -39,22 +39,19 @@ jobs:
       - name: Let the container's user read the history
         run: git config --global --add safe.directory "$PWD" && git config --global --add safe.directory "$PWD/.git"
       - name: Install Java 25
-        id: newer-java
         uses: actions/setup-java@v4
         with:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - name: Install micromamba, which .ci/run uses to install Gradle
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - name: Build and test
-        env:
-          JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
-          NEWER_JAVA: ${{ steps.newer-java.outputs.path }}
-        run: PATH="$JAVA_HOME/bin:$PATH" bash .ci/run ${{ matrix.part }} -Pnewer-java "-Dnewer.java.home=$NEWER_JAVA"
+        run: bash .ci/run ${{ matrix.part }} -Polder-java -Dolder.java.home=/usr/lib/jvm/java-17-openjdk-amd64
       - name: Show where the time went
         run: bash .ci/times
       - name: Keep the test reports
@@ -80,8 +77,9 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - name: Install Reknit
         run: mvn -B -ntp install -Dquick
       - name: Test stores, backups, shipping and the command line
@@ -105,8 +103,9 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - name: Install micromamba, which site/build uses to install MkDocs
         uses: mamba-org/setup-micromamba@v2
         with:

@@ -25,10 +25,10 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Java 17, Maven and PostgreSQL
+      - name: Install Java 17 and PostgreSQL
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git iproute2 maven openjdk-17-jdk postgresql procps
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git iproute2 openjdk-17-jdk postgresql procps
       - uses: actions/checkout@v4
         with:
           # The jars of earlier releases come from the history.
@@ -36,12 +36,12 @@ jobs:
       - name: Let the container's user read the history
         run: git config --global --add safe.directory "$PWD" && git config --global --add safe.directory "$PWD/.git"
       - name: Install Java 25
-        id: newer-java
         uses: actions/setup-java@v4
         with:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - name: Install micromamba, which .ci/slow uses to install Gradle
         uses: mamba-org/setup-micromamba@v2
         with:
@@ -49,10 +49,8 @@ jobs:
           init-shell: none
       - name: Run the share
         env:
-          JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
-          NEWER_JAVA: ${{ steps.newer-java.outputs.path }}
           SHARE: ${{ matrix.share }}/${{ strategy.job-total }}
-        run: PATH="$JAVA_HOME/bin:$PATH" bash .ci/slow "$SHARE" -Pnewer-java "-Dnewer.java.home=$NEWER_JAVA"
+        run: bash .ci/slow "$SHARE" -Polder-java -Dolder.java.home=/usr/lib/jvm/java-17-openjdk-amd64
       - name: Keep the results and the test reports
         if: always()
         uses: actions/upload-artifact@v4
