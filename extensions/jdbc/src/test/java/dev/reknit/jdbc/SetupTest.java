@@ -63,8 +63,9 @@ class SetupTest {
     }
 
     @Test
-    void sharedStoreAndLocks_keepOneConnectionUntilTheyAreClosed() {
+    void sharedStoreAndLocks_keepOneConnectionUntilTheyAreClosed() throws SQLException {
         try (Instance instance = new Instance(url, true).set("store.default.shared", "on")) {
+            instance.pool.getConnection().close(); // While the pool starts, the overflow pool may serve instead.
             assertThat(Stores.of(instance.environment).shared("default", null).objects())
                     .isEmpty();
             assertThat(instance.lock()).isPositive();

@@ -106,7 +106,7 @@ class SlicesAndMocksTest {
         runner.withBean(Client.class, () -> Mockito.mock(Client.class))
                 .withPropertyValues("reknit.weaving.check=fail")
                 .run(context -> assertThat(context).hasNotFailed());
-        assertThat(log).doesNotContain("WARN");
+        assertThat(log).doesNotContain(" WARN "); // The JVM prints a WARNING about Mockito's agent.
     }
 
     @Test
