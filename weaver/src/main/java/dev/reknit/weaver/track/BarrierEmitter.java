@@ -167,6 +167,13 @@ final class BarrierEmitter {
         call(Names.TRANSIENT_LOG, "read", OBJECT + OBJECT);
     }
 
+    /** Like {@link #afterUnloggedRead}, for an ephemeral field that may lead to an array. */
+    void afterEphemeralRead(boolean isFinal) {
+        code.visitInsn(Opcodes.DUP_X1);
+        code.visitInsn(isFinal ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
+        call(Names.EPHEMERAL_ARRAYS, "read", OBJECT + OBJECT + "Z");
+    }
+
     // ---- arrays
 
     /** Logs an element. The stack {@code array, index, value} first gets copies of the array and the index on top. */
@@ -255,13 +262,12 @@ final class BarrierEmitter {
     }
 
     /** Reports the array on top of the stack as new. This only spares entries, so it counts as no barrier. */
-    void afterArrayCreation() {
-        if (log >= 0) {
-            code.visitInsn(Opcodes.DUP);
-            code.visitVarInsn(Opcodes.ALOAD, log);
-            code.visitMethodInsn(
-                    Opcodes.INVOKESTATIC, Names.ARRAYS, "created", "(" + OBJECT + Names.LOG_DESCRIPTOR + ")V", false);
-        }
+    void afterArrayCreation(int dimensions) {
+        code.visitInsn(Opcodes.DUP);
+        code.visitIntInsn(Opcodes.SIPUSH, dimensions);
+        pushLog();
+        code.visitMethodInsn(
+                Opcodes.INVOKESTATIC, Names.ARRAYS, "created", "(" + OBJECT + "I" + Names.LOG_DESCRIPTOR + ")V", false);
     }
 
     /** Reports the untracked object on top of the stack as new. This only spares a copy, so it counts as no barrier. */
@@ -271,19 +277,28 @@ final class BarrierEmitter {
 
     /**
      * Emits a call of a static barrier method, and passes the undo log as the last argument if a local has it. The
-     * barriers of a library, and those for transient fields, always take it.
+     * barriers of a library, and those for transient and ephemeral fields, always take it.
      */
     private void call(String owner, String name, String parameters) {
         String target = isOfLibrary && owner.equals(Names.ARRAYS) ? Names.LIBRARY_LOG : owner;
-        boolean passesLog = log >= 0 || target.equals(Names.LIBRARY_LOG) || target.equals(Names.TRANSIENT_LOG);
-        if (log >= 0) {
-            code.visitVarInsn(Opcodes.ALOAD, log);
-        } else if (passesLog) {
-            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR, false);
+        boolean passesLog = log >= 0
+                || target.equals(Names.LIBRARY_LOG)
+                || target.equals(Names.TRANSIENT_LOG)
+                || target.equals(Names.EPHEMERAL_ARRAYS);
+        if (passesLog) {
+            pushLog();
         }
         String descriptor = "(" + parameters + (passesLog ? Names.LOG_DESCRIPTOR : "") + ")V";
         code.visitMethodInsn(Opcodes.INVOKESTATIC, target, name, descriptor, false);
         hasBarriers = true;
         writesArrays |= owner.equals(Names.ARRAYS);
+    }
+
+    private void pushLog() {
+        if (log >= 0) {
+            code.visitVarInsn(Opcodes.ALOAD, log);
+        } else {
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR, false);
+        }
     }
 }

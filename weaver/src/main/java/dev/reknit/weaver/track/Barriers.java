@@ -233,7 +233,18 @@ final class Barriers extends Operands {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterTransientRead();
         } else {
-            super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
+            readOtherField(owner, name, descriptor);
+        }
+    }
+
+    private void readOtherField(String owner, String name, String descriptor) {
+        FieldModel ephemeral = isReportable(operand(0)) ? openFields.ephemeralWithArrays(owner, name) : null;
+        if (ephemeral != null) {
+            emit.beforeUnloggedRead();
+        }
+        super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
+        if (ephemeral != null) {
+            emit.afterEphemeralRead(ephemeral.isFinal());
         }
     }
 
@@ -401,8 +412,8 @@ final class Barriers extends Operands {
             construction.recordNew();
         }
         super.visitTypeInsn(opcode, type);
-        if (opcode == Opcodes.ANEWARRAY && !type.equals(Names.OBJECT)) { // Most others hold variable arguments.
-            afterArrayCreation();
+        if (opcode == Opcodes.ANEWARRAY) {
+            afterArrayCreation(1);
         }
     }
 
@@ -410,14 +421,20 @@ final class Barriers extends Operands {
     public void visitIntInsn(int opcode, int operand) {
         super.visitIntInsn(opcode, operand);
         if (opcode == Opcodes.NEWARRAY) {
-            afterArrayCreation();
+            afterArrayCreation(1);
         }
     }
 
+    @Override
+    public void visitMultiANewArrayInsn(String descriptor, int dimensions) {
+        super.visitMultiANewArrayInsn(descriptor, dimensions);
+        afterArrayCreation(dimensions);
+    }
+
     /** A library's arrays are left to {@code LibraryParts}, which knows of all that it has written. */
-    private void afterArrayCreation() {
+    private void afterArrayCreation(int dimensions) {
         if (!openFields.index().weavesLibrary()) {
-            emit.afterArrayCreation();
+            emit.afterArrayCreation(dimensions);
         }
     }
 
@@ -457,7 +474,7 @@ final class Barriers extends Operands {
             emit.afterUntrackedCreation();
         }
         if (returnsNewArray(owner, name, descriptor)) {
-            afterArrayCreation();
+            afterArrayCreation(1);
         }
     }
 

@@ -6,8 +6,10 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.RawClassFile;
+import java.util.Objects;
 import java.util.Optional;
 import net.bytebuddy.jar.asm.Opcodes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the accesses to fields that are not logged, such as public or inherited ones, in an application with durable
@@ -80,6 +82,18 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
         return !RawClassFile.isPlatform(owner)
                 && !index.weavesLibrary()
                 && field(owner, name).filter(State::isNotStored).isPresent();
+    }
+
+    /** Returns the field if it is ephemeral and its type mentions an array. A library's are left to the runtime. */
+    @Nullable
+    FieldModel ephemeralWithArrays(String owner, String name) {
+        return RawClassFile.isPlatform(owner) || index.weavesLibrary()
+                ? null
+                : field(owner, name)
+                        .filter(each -> each.role() == FieldRole.EPHEMERAL && !each.isOfEphemeralClass())
+                        .filter(each -> Objects.requireNonNullElse(each.signature(), each.descriptor())
+                                .contains("["))
+                        .orElse(null);
     }
 
     private Optional<FieldModel> field(String owner, String name) {

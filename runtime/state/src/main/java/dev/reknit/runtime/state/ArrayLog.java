@@ -39,10 +39,13 @@ public final class ArrayLog {
 
     // ---- barriers
 
-    /** Called after woven code has created an array, or has received a new one from the JDK. */
-    public static void created(Object array, UndoLog log) {
-        if (!log.newObjects.mayBeReplayed()) { // A stored hash includes the entries of new arrays.
-            log.arrays().created(array);
+    /**
+     * Called after woven code has created an array with so many dimensions, or has received a new one from the JDK.
+     * {@code log} is null outside of calls.
+     */
+    public static void created(Object array, int dimensions, @Nullable UndoLog log) {
+        if (log != null) {
+            log.arrays().created.add(array, dimensions);
         }
     }
 
@@ -113,10 +116,11 @@ public final class ArrayLog {
             return;
         }
         boolean holdsValues = array instanceof String[] || !(array instanceof Object[]);
-        if (holdsValues && log.arrays().skipsWrite(array)) {
+        boolean isNew = log.arrays().skipsWrite(array);
+        if (holdsValues && isNew) {
             return;
         }
-        if (!log.arrays().isSaved(array, log.scopeEpoch())) {
+        if (!isNew && !log.arrays().isSaved(array, log.scopeEpoch())) {
             save(array, /* index= */ 0, log, log.arrays().beforeBulkWrite(array, log.scopeEpoch()));
         }
         // Unwoven code may also change the objects in the array. They are copied only the first time, which also ends

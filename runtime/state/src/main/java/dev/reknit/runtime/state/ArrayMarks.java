@@ -2,9 +2,10 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +38,6 @@ public final class ArrayMarks {
     /** The approximate size of an element's entry, in bytes. */
     private static final int ENTRY_BYTES = 32;
 
-    /** The number of new arrays that are remembered; a power of two. An older one is logged like any other. */
-    private static final int MAX_NEW = 8;
-
     /** Higher than every epoch. */
     private static final long NOT_COPIED = Long.MAX_VALUE;
 
@@ -61,17 +59,20 @@ public final class ArrayMarks {
 
     private int entryCount;
 
-    /** The newest arrays created while the log's stamp was {@code newIn}. A rollback need not restore them. */
-    private final @Nullable Object[] newest = new Object[MAX_NEW];
+    final EphemeralArrays ephemeral = new EphemeralArrays();
+    final NewArrays created;
 
-    private long newIn;
-    private int newCount;
+    /** The new arrays that have entries because the scope {@code loggedNewIn} may be replayed. */
+    private Set<Object> loggedNew = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
-    /** Receives the writes to those arrays, so that they are not taken for writes to another; null until needed. */
+    private long loggedNewIn;
+
+    /** Receives the writes to the other new arrays, so that they are not taken for writes to another; null until needed. */
     private ThreadWrites.@Nullable OfArray unlogged;
 
     ArrayMarks(UndoLog log) {
         this.log = log;
+        created = new NewArrays(log);
     }
 
     /** How much of one array one scope has logged. */
@@ -122,30 +123,43 @@ public final class ArrayMarks {
 
     // ---- new arrays
 
-    void created(Object array) {
-        if (newIn != log.epoch()) {
-            forgetNew();
-            newIn = log.epoch();
-        }
-        newest[newCount++ & (MAX_NEW - 1)] = array;
-    }
-
-    /** Returns whether a write needs no entry, because the innermost scope has just created the array. */
+    /** Returns whether a write needs no entry, because the innermost scope has created the array. */
     boolean skipsWrite(Object array) {
-        for (int i = 0; newIn == log.epoch() && i < MAX_NEW; i++) {
-            if (newest[i] == array) {
-                unlogged = unlogged != null ? unlogged : log.threads.newArray();
-                unlogged.writing(array, /* index= */ -1);
-                return true;
-            }
+        if (!created.contains(array)) {
+            return false;
         }
-        return false;
+        if (log.newObjects.mayBeReplayed()) { // A stored hash includes the entries of new arrays.
+            if (loggedNewIn != log.scopeEpoch()) {
+                forgetLoggedNew();
+                loggedNewIn = log.scopeEpoch();
+            }
+            loggedNew.add(array);
+            return false;
+        }
+        unlogged = unlogged != null ? unlogged : log.threads.newArray();
+        unlogged.writing(array, /* index= */ -1);
+        return true;
     }
 
-    private void forgetNew() {
-        if (newIn != 0) {
-            newIn = 0;
-            Arrays.fill(newest, null);
+    /** Has the rollback of the innermost scope spare the arrays that are new or ephemeral. */
+    void spare(LogScope scope) {
+        ephemeral.spare(scope);
+        if (loggedNewIn == log.scopeEpoch() && !log.scopes().isWithinReplayedCall(scope)) {
+            log.rollback().spared.addAll(loggedNew);
+        }
+    }
+
+    /** Has all arrays count as old from now on, because a store may have saved them. */
+    void forgetNew() {
+        created.clear();
+        forgetLoggedNew();
+    }
+
+    private void forgetLoggedNew() {
+        if (loggedNew.size() > MAX_RETAINED) {
+            loggedNew = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        } else if (!loggedNew.isEmpty()) {
+            loggedNew.clear();
         }
     }
 
@@ -323,7 +337,7 @@ public final class ArrayMarks {
 
     void clear() {
         forgetLast();
-
+        ephemeral.clear();
         if (!overBudget.isEmpty()) {
             overBudget.clear();
         }

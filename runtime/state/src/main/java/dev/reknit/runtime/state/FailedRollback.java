@@ -50,6 +50,7 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
             if (arguments != null) {
                 arguments.findOthers(scope);
             }
+            log.arrays().spare(scope);
             log.threads.rollBack(scope, failures, handsOver);
             if (isPendingIn(scope)) {
                 cause = null;

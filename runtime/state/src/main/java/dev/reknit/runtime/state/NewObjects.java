@@ -171,6 +171,7 @@ public final class NewObjects {
             lasting = Collections.newSetFromMap(new IdentityHashMap<>());
         }
         lasting.add(durable);
+        log.arrays().forgetNew();
     }
 
     /** Called when a nested call returns. Drops its entries for the objects that its caller has created. */

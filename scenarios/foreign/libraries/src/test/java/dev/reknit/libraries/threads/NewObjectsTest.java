@@ -34,6 +34,13 @@ class NewObjectsTest {
         check(setup, "Carried", "exceptions", STRICT);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"PLUGIN", "AGENT"})
+    @SlowExcept(2)
+    void arrays_areRestoredUnlessTheyAreNewOrEphemeral(Setup setup) throws Exception {
+        check(setup, "Elements", "all", STRICT);
+    }
+
     @Test
     void newObjectThatAnotherThreadHasChanged_staysInTheState() throws Exception {
         check(Setup.PLUGIN, "Carried", "threads");
