@@ -62,6 +62,15 @@ public final class ValueSkipper {
         return any[0] || hasConstructorValue;
     }
 
+    /** Returns whether any remaining value is one that a constructor sets. Its code may read any part of the state. */
+    public boolean hasConstructorValue(ByteInput in) {
+        hasConstructorValue = false;
+        while (!in.atEnd() && !hasConstructorValue) {
+            skipReference(in, null);
+        }
+        return hasConstructorValue;
+    }
+
     private void skipReference(ByteInput in, @Nullable LongConsumer numbers) {
         byte tag = in.one();
         switch (tag) {

@@ -79,12 +79,15 @@ public final class FormSerializer extends Serializer {
     }
 
     /**
-     * Reads the object. Returns a blank instance instead if its contents must be read later or refer back to it;
+     * Reads the object. Returns a blank instance instead if its contents must be read later, refer back to it, or have a comparator that may read other parts of the state;
      * {@link #fill} then completes the instance.
      */
     @Override
     public Object make(StateReader from) {
-        boolean isFilledLater = from.refersToObjects() && (form == Form.IN_PLACE || from.isInFinalCycle());
+        boolean isFilledLater = from.refersToObjects()
+                && (form == Form.IN_PLACE
+                        || from.isInFinalCycle()
+                        || (form == Form.RESOLVED && from.hasConstructorValue()));
         if (isFilledLater) {
             return Instances.blank(type());
         }

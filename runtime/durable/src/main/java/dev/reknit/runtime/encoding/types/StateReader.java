@@ -520,6 +520,11 @@ public final class StateReader extends ByteInput {
         return graph.stored().valueSkipper().refersToObjects(new ByteInput(bytes, at, end));
     }
 
+    /** Returns whether the remaining contents {@linkplain ValueSkipper#hasConstructorValue have a lambda}. */
+    boolean hasConstructorValue() {
+        return graph.stored().valueSkipper().hasConstructorValue(new ByteInput(bytes, at, end));
+    }
+
     /**
      * Returns whether filling a collection must be deferred because of its comparator. Whatever the keys are, a
      * comparator may read other parts of the state, such as a map of scores.
