@@ -147,6 +147,7 @@ class LoadersIT {
                 .run(
                         System.out,
                         System.err,
+                        "--release=17",
                         "--module-path",
                         Program.join(modules),
                         "--patch-module",

@@ -142,9 +142,12 @@ final class BreakerPolicy implements Policy {
 
     @Override
     public Admission admission() {
-        Admission admission = breakers instanceof BreakerSelector.One one
-                ? new SingleBreakerAdmission(this, one.breaker())
-                : new KeyedBreakerAdmission(this);
+        Admission admission; // A conditional expression would have the verifier load both classes.
+        if (breakers instanceof BreakerSelector.One one) {
+            admission = new SingleBreakerAdmission(this, one.breaker());
+        } else {
+            admission = new KeyedBreakerAdmission(this);
+        }
         return failures.testsResults() ? new ResultAdmission(admission, failures, method.asynchronous()) : admission;
     }
 

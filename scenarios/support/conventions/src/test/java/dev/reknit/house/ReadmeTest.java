@@ -32,11 +32,11 @@ class ReadmeTest {
                 .results()
                 .map(each -> each.group(1))
                 .toList();
-        for (String version : List.of("4.2.0", "3.5.7")) {
+        for (String version : List.of("4.2.1", "3.5.7")) {
             String project = "scenarios/frameworks/starter/src/it/boot-" + version.substring(0, 3) + "/";
             assertThat(examples.get(0)
                             .replace("0.1.0-SNAPSHOT", "@project.version@")
-                            .replace("4.2.0", version)
+                            .replace("4.2.1", version)
                             .replace("-webmvc", version.startsWith("3") ? "-web" : "-webmvc"))
                     .isEqualTo(read(project + "pom.xml"));
             assertThat(examples.get(1)).isEqualTo(read(project + "src/main/resources/application.yml"));

@@ -67,10 +67,13 @@ public final class HttpMirror implements Mirror {
             Sha256.Copy copy = Sha256.copy(in, to);
             long expected = connection.getContentLengthLong();
             if (copy.bytes() < expected) {
-                // HttpURLConnection treats a closed connection as the end of the body.
+                // In Java 17, HttpURLConnection treats a closed connection as the end of the body.
                 throw new EOFException(path + " ended after " + copy.bytes() + " of " + expected + " bytes");
             }
             return copy.sha256();
+        } catch (IOException failure) {
+            // In Java 25, it throws an exception without a class of its own.
+            throw "Premature EOF".equals(failure.getMessage()) ? new EOFException(path + " ended early") : failure;
         } finally {
             connection.disconnect();
         }
