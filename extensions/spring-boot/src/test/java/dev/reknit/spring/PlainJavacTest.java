@@ -142,7 +142,17 @@ class PlainJavacTest {
                         .collect(Collectors.joining(File.pathSeparator));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int result = ToolProvider.getSystemJavaCompiler()
-                .run(null, null, errors, "--release=17", "-proc:none", "-cp", classPath, "-d", classes.toString(), source.toString());
+                .run(
+                        null,
+                        null,
+                        errors,
+                        "--release=17",
+                        "-proc:none",
+                        "-cp",
+                        classPath,
+                        "-d",
+                        classes.toString(),
+                        source.toString());
         assertThat(result).as(errors.toString()).isZero();
     }
 

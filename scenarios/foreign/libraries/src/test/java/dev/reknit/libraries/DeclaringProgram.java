@@ -129,7 +129,16 @@ final class DeclaringProgram {
         String name = MAIN.matcher(source).results().findFirst().orElseThrow().group(1);
         Path file =
                 Files.writeString(folder.resolve(name + ".java"), "package " + packageName + ";" + IMPORTS + source);
-        runTool("javac", "--release=17", "-proc:none", "-nowarn", "-cp", classPath(), "-d", into.toString(), file.toString());
+        runTool(
+                "javac",
+                "--release=17",
+                "-proc:none",
+                "-nowarn",
+                "-cp",
+                classPath(),
+                "-d",
+                into.toString(),
+                file.toString());
         return packageName + '.' + name;
     }
 

@@ -108,8 +108,8 @@ final class Program {
 
     private Path compile(String sources) throws IOException {
         Path output = Files.createTempDirectory(folder, "classes");
-        List<String> arguments =
-                new ArrayList<>(List.of("--release=17", "-proc:none", "-nowarn", "-cp", classPath, "-d", output.toString()));
+        List<String> arguments = new ArrayList<>(
+                List.of("--release=17", "-proc:none", "-nowarn", "-cp", classPath, "-d", output.toString()));
         files(SOURCES.resolve(sources)).forEach(file -> arguments.add(file.toString()));
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
