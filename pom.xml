@@ -81,8 +81,10 @@
         <reknit.seed>1</reknit.seed>
         <!-- The test JVMs of a module that others wait for, or whose tests wait for servers. Elsewhere -T2 suffices. -->
         <test.jvms>2</test.jvms>
+        <!-- Tests block in several tasks of CompletableFuture at once. On two cores, the common pool has one thread. -->
+        <test.pool.option>-Djava.util.concurrent.ForkJoinPool.common.parallelism=16</test.pool.option>
         <!-- Tests end before the C2 compiler or a concurrent collector pays off. -Pslow uses both. -->
-        <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.options>
+        <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC ${test.pool.option}</test.jvm.options>
 
         <!-- Dependencies of an application at run time. -->
         <aspectj.version>1.9.27</aspectj.version>
@@ -903,7 +905,7 @@
                 <slow.older.java.phase>${older.java.phase}</slow.older.java.phase>
                 <reknit.slow>true</reknit.slow>
                 <reknit.seed></reknit.seed>
-                <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>
+                <test.jvm.options>-XX:+TieredCompilation ${test.pool.option}</test.jvm.options>
             </properties>
             <modules>
                 <module>gradle-plugin</module>

@@ -123,13 +123,15 @@ final class Program {
         private Running(Process process) {
             this.process = process;
             this.out = process.inputReader(StandardCharsets.UTF_8);
-            this.errors = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-                } catch (IOException failure) {
-                    throw new UncheckedIOException(failure);
-                }
-            });
+            this.errors = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+                        } catch (IOException failure) {
+                            throw new UncheckedIOException(failure);
+                        }
+                    },
+                    task -> new Thread(task).start());
         }
 
         long pid() {

@@ -9,6 +9,7 @@ import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.store.ClusterMXBean;
 import dev.reknit.runtime.store.MemberStatus;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.workflow.internal.store.RunReader;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -249,7 +250,9 @@ public final class ConsoleProgram implements AutoCloseable {
         clusters.close();
         runProblems.close();
         if (!hasEnded()) {
-            CompletableFuture.runAsync(this::disconnect)
+            CompletableFuture.runAsync(
+                            this::disconnect,
+                            task -> Daemons.create("reknit-disconnect", task).start())
                     .completeOnTimeout(null, UNRESPONSIVE_SECONDS, TimeUnit.SECONDS)
                     .join();
         }

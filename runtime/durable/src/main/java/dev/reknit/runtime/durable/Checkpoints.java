@@ -15,6 +15,7 @@ import dev.reknit.runtime.durable.registry.KeyedObjects;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
+import dev.reknit.runtime.time.Daemons;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,7 +221,9 @@ public final class Checkpoints {
     public static CompletableFuture<@Nullable Void> request(Object object) {
         ReplicatedObject replicated = ReplicatedObject.of(object);
         if (replicated != null) {
-            return CompletableFuture.runAsync(replicated.store()::save);
+            return CompletableFuture.runAsync(
+                    replicated.store()::save,
+                    task -> Daemons.create("reknit-checkpoint", task).start());
         }
         return durable(object).checkpointer().request(CheckpointReason.ASKED, /* evenIfUnchanged= */ true);
     }
