@@ -278,7 +278,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         assert object().isLocked();
         boolean hasJoinedThreads = parts.takeJoined();
         if (hasJoinedThreads) { // The call has waited for other threads, which may have written anything.
-            table.compare(pending::isKnownToBeChanged, changed);
+            // Of an array, only the elements that this thread has written may be known.
+            table.compare(part -> !part.getClass().isArray() && pending.isKnownToBeChanged(part), changed);
             reflected.auditNow(changed);
         } else {
             compareAllIfSmall(changed);

@@ -129,6 +129,7 @@ class Club {
     enum Parallel {
         FIELDS,
         ARRAY,
+        ARRAY_BESIDE_THE_CALLER,
         CAPTURED_ARRAY,
         ATOMIC,
         MAPPER,
@@ -210,6 +211,10 @@ class Club {
         switch (change) {
             case FIELDS -> members.parallelStream().forEach(each -> each.name += "!");
             case ARRAY -> CompletableFuture.runAsync(() -> bytes[1]++).join();
+            case ARRAY_BESIDE_THE_CALLER -> {
+                captured[0]++;
+                CompletableFuture.runAsync(() -> captured[1]++).join();
+            }
             case CAPTURED_ARRAY ->
                 IntStream.range(0, captured.length).parallel().forEach(i -> captured[i]++);
             case ATOMIC ->
