@@ -9,6 +9,7 @@ import org.library.*;
 
 /** Changes each link of a jsoup document. */
 public class Page {
+    @OwnsState // An element has a synchronized block.
     private final Element document; // The build rejects a Document, for the Reader in its parser.
 
     Page(String html) { document = Jsoup.parse(html); }

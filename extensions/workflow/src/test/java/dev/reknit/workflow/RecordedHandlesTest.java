@@ -33,7 +33,7 @@ class RecordedHandlesTest extends VirtualTimeFixture {
     }
 
     static final class Orders {
-        @Workflow(name = "order")
+        @Workflow(name = "order", failOn = Late.class) // Otherwise an unfinished child would block the run.
         void order(@Key String key) {
             check(Workflows.startChild(() -> pack("box")));
         }

@@ -15,7 +15,8 @@ public final class AsyncResults implements ReactiveResult<Void> {
         // The library may be on the class path, or in a module of another name, while this artifact is a module.
         AsyncResults.class.getModule().addReads(declared.getModule());
         return switch (declared.getName()) {
-            case "io.smallrye.mutiny.Uni" -> new UniResult();
+            // Without the cast, the verifier would load all adapters to check their common superclass.
+            case "io.smallrye.mutiny.Uni" -> (DeferredResult<?>) new UniResult();
             case "io.reactivex.rxjava3.core.Single" -> new RxResults.OfSingle();
             case "io.reactivex.rxjava3.core.Maybe" -> new RxResults.OfMaybe();
             case "io.reactivex.rxjava3.core.Completable" -> new RxResults.OfCompletable();
