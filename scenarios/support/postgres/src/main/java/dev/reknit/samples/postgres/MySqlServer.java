@@ -93,7 +93,8 @@ public final class MySqlServer implements AutoCloseable {
     }
 
     private String url(String database) {
-        return "jdbc:" + scheme + "://127.0.0.1:" + port() + "/" + database + "?user=root";
+        String withoutTls = scheme.equals("mariadb") ? "&sslMode=disable" : ""; // That server has no certificate.
+        return "jdbc:" + scheme + "://127.0.0.1:" + port() + "/" + database + "?user=root" + withoutTls;
     }
 
     /** Creates an empty database, and returns its URL. */

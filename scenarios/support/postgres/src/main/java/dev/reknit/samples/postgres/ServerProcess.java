@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerProcess implements AutoCloseable {
     private static final int NOBODY = 65534;
     private static final long POLL_MILLIS = 20;
+    private static final int MAX_START_MINUTES = 3;
 
     private final Path folder;
     private final int port;
@@ -57,8 +58,10 @@ final class ServerProcess implements AutoCloseable {
     void start(List<String> command, String url) throws IOException, InterruptedException {
         Process started = launch(command);
         server = started;
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(MAX_START_MINUTES);
         while (!answers(url)) {
-            if (started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
+                started.destroy();
                 throw failed(command);
             }
         }
