@@ -112,7 +112,8 @@
         <dependency>
             <groupId>org.joda</groupId>
             <artifactId>joda-money</artifactId>
-            <version>2.0.3</version>
+            <!-- Version 2 needs Java 21, and some programs run on Java 17. -->
+            <version>1.0.7</version>
             <scope>test</scope>
         </dependency>
         <dependency>

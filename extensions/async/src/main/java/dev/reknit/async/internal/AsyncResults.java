@@ -14,21 +14,23 @@ public final class AsyncResults implements ReactiveResult<Void> {
     public @Nullable DeferredResult<?> adapterFor(Class<?> declared) {
         // The library may be on the class path, or in a module of another name, while this artifact is a module.
         AsyncResults.class.getModule().addReads(declared.getModule());
-        return switch (declared.getName()) {
-            // Without the cast, the verifier would load all adapters to check their common superclass.
-            case "io.smallrye.mutiny.Uni" -> (DeferredResult<?>) new UniResult();
-            case "io.reactivex.rxjava3.core.Single" -> new RxResults.OfSingle();
-            case "io.reactivex.rxjava3.core.Maybe" -> new RxResults.OfMaybe();
-            case "io.reactivex.rxjava3.core.Completable" -> new RxResults.OfCompletable();
-            case "io.vertx.core.Future" -> new VertxFutureResult();
-            case "io.lettuce.core.RedisFuture" -> new RedisFutureResult();
-            case "io.smallrye.mutiny.Multi" -> new MultiResult();
-            case "io.reactivex.rxjava3.core.Observable" -> new RxResults.OfObservable();
-            case "io.reactivex.rxjava3.core.Flowable" -> new RxResults.OfFlowable();
-            case "java.util.concurrent.Flow$Publisher" -> new PublisherResult();
-            case "kotlinx.coroutines.flow.Flow" -> new KotlinFlowResult();
-            default -> null;
-        };
+        // A switch expression would have the verifier load all adapters, to check their common superclass.
+        DeferredResult<?> adapter;
+        switch (declared.getName()) {
+            case "io.smallrye.mutiny.Uni" -> adapter = new UniResult();
+            case "io.reactivex.rxjava3.core.Single" -> adapter = new RxResults.OfSingle();
+            case "io.reactivex.rxjava3.core.Maybe" -> adapter = new RxResults.OfMaybe();
+            case "io.reactivex.rxjava3.core.Completable" -> adapter = new RxResults.OfCompletable();
+            case "io.vertx.core.Future" -> adapter = new VertxFutureResult();
+            case "io.lettuce.core.RedisFuture" -> adapter = new RedisFutureResult();
+            case "io.smallrye.mutiny.Multi" -> adapter = new MultiResult();
+            case "io.reactivex.rxjava3.core.Observable" -> adapter = new RxResults.OfObservable();
+            case "io.reactivex.rxjava3.core.Flowable" -> adapter = new RxResults.OfFlowable();
+            case "java.util.concurrent.Flow$Publisher" -> adapter = new PublisherResult();
+            case "kotlinx.coroutines.flow.Flow" -> adapter = new KotlinFlowResult();
+            default -> adapter = null;
+        }
+        return adapter;
     }
 
     @Override

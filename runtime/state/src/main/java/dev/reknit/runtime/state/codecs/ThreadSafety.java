@@ -121,11 +121,12 @@ public final class ThreadSafety {
         return entersMonitor(type) ? SYNCHRONIZED : new Traits(false, List.copyOf(finalFields));
     }
 
-    /** Serializable data uses volatile fields for values that it computes at their first use. */
+    /** Serializable data uses volatile fields for values that it computes at their first use, and so do Guava's graphs. */
     private static boolean isSynchronizing(Field field) {
         return field.getType().getPackageName().equals("java.util.concurrent.locks")
                 || (Modifier.isVolatile(field.getModifiers())
-                        && !Serializable.class.isAssignableFrom(field.getDeclaringClass()));
+                        && !Serializable.class.isAssignableFrom(field.getDeclaringClass())
+                        && !field.getDeclaringClass().getPackageName().equals("com.google.common.graph"));
     }
 
     private static boolean entersMonitor(Class<?> type) {
