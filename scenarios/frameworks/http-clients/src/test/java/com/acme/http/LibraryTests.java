@@ -12,6 +12,7 @@ import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.spring.ReknitHttp;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -89,7 +90,8 @@ abstract class LibraryTests {
         for (Client each : clients) {
             each.send(PUT, direct.url(each.path("third")), "x");
             var unused = catchThrowable(() -> each.get(direct.impatient("/200")));
-            each.send(PUT, direct.url("/count"), new InputStreamResource(InputStream.nullInputStream()));
+            // An empty stream may end before JDK 25's client has stored its subscriber, which then fails.
+            each.send(PUT, direct.url("/count"), new InputStreamResource(new ByteArrayInputStream(new byte[1])));
         }
     }
 
