@@ -13,7 +13,8 @@
     <description>A packaged application that guards a REST client. Part of the build with -Pslow only.</description>
 
     <properties>
-        <quarkus.version>4.0.2.1</quarkus.version>
+        <!-- The line with long support; the REST client of 4.0 is not published. -->
+        <quarkus.version>3.33.2</quarkus.version>
         <quarkus.analytics.disabled>true</quarkus.analytics.disabled>
         <!-- The test needs the packaged application. -->
         <unit.phase>none</unit.phase>

@@ -7,7 +7,7 @@ package dev.reknit.runtime.state;
 public class Kept implements Marked {
     static final ChangeTracker KEEPER = new ChangeTracker() {
         @Override
-        protected void told(Marked object) {
+        protected void notified(Marked object) {
             ((Kept) object).told = true;
         }
     };
