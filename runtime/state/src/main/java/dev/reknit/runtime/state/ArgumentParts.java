@@ -1,8 +1,8 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.IdentitySets.newSet;
+
 import dev.reknit.runtime.state.copy.GraphSnapshot;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +28,6 @@ public final class ArgumentParts {
     final Set<Object> outsideState = newSet();
 
     private ArgumentParts() {}
-
-    private static <T extends @Nullable Object> Set<T> newSet() {
-        return Collections.newSetFromMap(new IdentityHashMap<>(2));
-    }
 
     /** Called on entry to a checkpointed method, for a parameter whose class occurs in the state of the receiver. */
     public static void meet(@Nullable Object argument, UndoLog log) {

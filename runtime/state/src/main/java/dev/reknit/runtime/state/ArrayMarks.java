@@ -1,8 +1,10 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.IdentitySets.emptied;
+import static dev.reknit.runtime.state.IdentitySets.newSet;
+
 import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Set;
@@ -63,11 +65,11 @@ public final class ArrayMarks {
     final NewArrays created;
 
     /** The new arrays that have entries because the scope {@code loggedNewIn} may be replayed. */
-    private Set<Object> loggedNew = Collections.newSetFromMap(new IdentityHashMap<>(2));
+    private Set<Object> loggedNew = newSet();
 
     private long loggedNewIn;
 
-    /** Receives the writes to the other new arrays, so that they are not taken for writes to another; null until needed. */
+    /** Receives the writes that are skipped, so that they are not taken for writes to another array; null at first. */
     private ThreadWrites.@Nullable OfArray unlogged;
 
     ArrayMarks(UndoLog log) {
@@ -156,10 +158,8 @@ public final class ArrayMarks {
     }
 
     private void forgetLoggedNew() {
-        if (loggedNew.size() > MAX_RETAINED) {
-            loggedNew = Collections.newSetFromMap(new IdentityHashMap<>(2));
-        } else if (!loggedNew.isEmpty()) {
-            loggedNew.clear();
+        if (!loggedNew.isEmpty()) { // Each call ends here, and storing a reference costs a barrier of the collector.
+            loggedNew = emptied(loggedNew, MAX_RETAINED);
         }
     }
 

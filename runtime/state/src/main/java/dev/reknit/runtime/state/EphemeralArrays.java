@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.IdentitySets.newSet;
+
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -34,10 +36,6 @@ public final class EphemeralArrays {
     private @Nullable Object lastValue;
 
     EphemeralArrays() {}
-
-    private static <T extends @Nullable Object> Set<T> newSet() {
-        return Collections.newSetFromMap(new IdentityHashMap<>(2));
-    }
 
     /** Called after a read of an ephemeral field. {@code log} is null outside of calls. */
     public static void read(Object holder, @Nullable Object value, boolean isFinal, @Nullable UndoLog log) {

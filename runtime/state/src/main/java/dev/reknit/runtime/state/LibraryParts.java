@@ -1,12 +1,13 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.IdentitySets.emptied;
+import static dev.reknit.runtime.state.IdentitySets.newSet;
+
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class LibraryParts {
     /** The number of references that a call notes, with their holders. A longer call can afford a search. */
     private static final int MAX_READS = 1 << 13;
+
+    private static final int MAX_REUSED = 32;
 
     private final UndoLog log;
 
@@ -46,10 +49,6 @@ final class LibraryParts {
 
     LibraryParts(UndoLog log) {
         this.log = log;
-    }
-
-    private static Set<Object> newSet() {
-        return Collections.newSetFromMap(new IdentityHashMap<>(4));
     }
 
     // ---- during the call
@@ -112,20 +111,11 @@ final class LibraryParts {
     void clear() {
         Arrays.fill(reads, 0, readsEnd, null);
         readsEnd = 0;
-        roots = emptied(roots);
-        unmarked = emptied(unmarked);
+        roots = emptied(roots, MAX_REUSED);
+        unmarked = emptied(unmarked, MAX_REUSED);
         spared = Set.of();
         lastRoot = null;
         lastArray = null;
-    }
-
-    /** A set that has grown is replaced, since clearing it would cost each later call its former size. */
-    private static Set<Object> emptied(Set<Object> set) {
-        if (set.size() > 32) {
-            return newSet();
-        }
-        set.clear();
-        return set;
     }
 
     // ---- rollback

@@ -1,9 +1,10 @@
 package dev.reknit.runtime.state;
 
+import static dev.reknit.runtime.state.IdentitySets.emptied;
+import static dev.reknit.runtime.state.IdentitySets.newSet;
+
 import java.lang.reflect.Array;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 
@@ -18,6 +19,8 @@ final class NewArrays {
 
     /** This many of the newest arrays are kept at any size, and found without hashing. */
     private static final int NEWEST = 8;
+
+    private static final int MAX_REUSED = 128;
 
     private final UndoLog log;
 
@@ -34,10 +37,6 @@ final class NewArrays {
         this.log = log;
     }
 
-    private static Set<Object> newSet() {
-        return Collections.newSetFromMap(new IdentityHashMap<>());
-    }
-
     /** Remembers an array, and the arrays that were created with it as its further dimensions. */
     void add(Object array, int dimensions) {
         if (createdIn != log.epoch()) {
@@ -45,7 +44,7 @@ final class NewArrays {
             createdIn = log.epoch();
         } else if (created.size() > NEWEST && (created.size() > MAX_ARRAYS || elements > MAX_ELEMENTS)) {
             created.subList(0, created.size() - NEWEST + 1).clear();
-            clearIndex();
+            index = emptied(index, MAX_REUSED);
             elements = 0;
             created.forEach(each -> elements += Array.getLength(each));
         }
@@ -83,16 +82,7 @@ final class NewArrays {
             createdIn = 0;
             elements = 0;
             created.clear();
-            clearIndex();
-        }
-    }
-
-    /** A set that has grown is replaced, since clearing it would cost each later call its former size. */
-    private void clearIndex() {
-        if (index.size() > 16 * NEWEST) {
-            index = newSet();
-        } else if (!index.isEmpty()) {
-            index.clear();
+            index = emptied(index, MAX_REUSED);
         }
     }
 }

@@ -79,8 +79,8 @@ public final class FormSerializer extends Serializer {
     }
 
     /**
-     * Reads the object. Returns a blank instance instead if its contents must be read later, refer back to it, or have a comparator that may read other parts of the state;
-     * {@link #fill} then completes the instance.
+     * Reads the object. Returns a blank instance instead if its contents must be read later, refer back to it, or
+     * have a comparator that may read other parts of the state; {@link #fill} then completes the instance.
      */
     @Override
     public Object make(StateReader from) {

@@ -121,7 +121,7 @@ public final class ThreadSafety {
         return entersMonitor(type) ? SYNCHRONIZED : new Traits(false, List.copyOf(finalFields));
     }
 
-    /** Serializable data uses volatile fields for values that it computes at their first use, and so do Guava's graphs. */
+    /** Serializable data and Guava's graphs use volatile fields for values that they compute at their first use. */
     private static boolean isSynchronizing(Field field) {
         return field.getType().getPackageName().equals("java.util.concurrent.locks")
                 || (Modifier.isVolatile(field.getModifiers())
