@@ -167,11 +167,15 @@ final class BarrierEmitter {
         call(Names.TRANSIENT_LOG, "read", OBJECT + OBJECT);
     }
 
-    /** Like {@link #afterUnloggedRead}, for an ephemeral field that may lead to an array. */
-    void afterEphemeralRead(boolean isFinal) {
+    /** Like {@link #afterUnloggedRead}, for an ephemeral field that may lead to logged objects. */
+    void afterEphemeralRead(EphemeralField field) {
         code.visitInsn(Opcodes.DUP_X1);
-        code.visitInsn(isFinal ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
-        call(Names.EPHEMERAL_ARRAYS, "read", OBJECT + OBJECT + "Z");
+        code.visitInsn(field.isFinal() ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
+        call(Names.EPHEMERAL_PARTS, "read", OBJECT + OBJECT + "Z");
+        for (String each : field.nestedClasses()) {
+            code.visitLdcInsn(Type.getObjectType(each));
+            call(Names.EPHEMERAL_PARTS, "mention", "Ljava/lang/Class;");
+        }
     }
 
     // ---- arrays
@@ -284,7 +288,7 @@ final class BarrierEmitter {
         boolean passesLog = log >= 0
                 || target.equals(Names.LIBRARY_LOG)
                 || target.equals(Names.TRANSIENT_LOG)
-                || target.equals(Names.EPHEMERAL_ARRAYS);
+                || target.equals(Names.EPHEMERAL_PARTS);
         if (passesLog) {
             pushLog();
         }

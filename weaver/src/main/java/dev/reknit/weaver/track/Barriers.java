@@ -238,13 +238,13 @@ final class Barriers extends Operands {
     }
 
     private void readOtherField(String owner, String name, String descriptor) {
-        FieldModel ephemeral = isReportable(operand(0)) ? openFields.ephemeralWithArrays(owner, name) : null;
+        EphemeralField ephemeral = isReportable(operand(0)) ? openFields.ephemeral(owner, name) : null;
         if (ephemeral != null) {
             emit.beforeUnloggedRead();
         }
         super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
         if (ephemeral != null) {
-            emit.afterEphemeralRead(ephemeral.isFinal());
+            emit.afterEphemeralRead(ephemeral);
         }
     }
 

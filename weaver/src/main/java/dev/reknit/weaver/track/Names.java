@@ -7,7 +7,7 @@ import dev.reknit.runtime.journal.commands.InputHooks;
 import dev.reknit.runtime.state.ArgumentParts;
 import dev.reknit.runtime.state.ArrayLog;
 import dev.reknit.runtime.state.ChangeTracker;
-import dev.reknit.runtime.state.EphemeralArrays;
+import dev.reknit.runtime.state.EphemeralParts;
 import dev.reknit.runtime.state.FieldWriters;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.LibraryLog;
@@ -33,7 +33,7 @@ final class Names {
     static final String READ_LOG = Type.getInternalName(ReadLog.class);
     static final String OPEN_FIELDS = Type.getInternalName(OpenFieldLog.class);
     static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
-    static final String EPHEMERAL_ARRAYS = Type.getInternalName(EphemeralArrays.class);
+    static final String EPHEMERAL_PARTS = Type.getInternalName(EphemeralParts.class);
     static final String ARGUMENT_PARTS = Type.getInternalName(ArgumentParts.class);
     static final String TRANSIENT_LOG = Type.getInternalName(TransientLog.class);
     static final String BIRTHS = Type.getInternalName(NewObjects.class);

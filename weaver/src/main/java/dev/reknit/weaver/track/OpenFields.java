@@ -6,7 +6,6 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.RawClassFile;
-import java.util.Objects;
 import java.util.Optional;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
@@ -84,15 +83,14 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
                 && field(owner, name).filter(State::isNotStored).isPresent();
     }
 
-    /** Returns the field if it is ephemeral and its type mentions an array. A library's are left to the runtime. */
+    /** Returns the field if it is ephemeral, and its reads need a barrier. A library's are left to the runtime. */
     @Nullable
-    FieldModel ephemeralWithArrays(String owner, String name) {
+    EphemeralField ephemeral(String owner, String name) {
         return RawClassFile.isPlatform(owner) || index.weavesLibrary()
                 ? null
                 : field(owner, name)
                         .filter(each -> each.role() == FieldRole.EPHEMERAL && !each.isOfEphemeralClass())
-                        .filter(each -> Objects.requireNonNullElse(each.signature(), each.descriptor())
-                                .contains("["))
+                        .map(each -> EphemeralField.of(each, owner, this))
                         .orElse(null);
     }
 

@@ -61,7 +61,7 @@ public final class ArrayMarks {
 
     private int entryCount;
 
-    final EphemeralArrays ephemeral = new EphemeralArrays();
+    final EphemeralParts ephemeral = new EphemeralParts();
     final NewArrays created;
 
     /** The new arrays that have entries because the scope {@code loggedNewIn} may be replayed. */

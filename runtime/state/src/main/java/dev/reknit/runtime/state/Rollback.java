@@ -118,10 +118,11 @@ public final class Rollback {
         return spared.contains(entry.changed()) || (keepsTransients && entry.isOfTransient());
     }
 
-    /** Returns whether an object keeps its changes, because it is an argument or a library's, and not state. */
+    /** Returns whether an object keeps its changes, because it is an argument, ephemeral or a library's. */
     public boolean isOutsideState(Object object) {
         ArgumentParts arguments = log.scopes().argumentParts;
         return (arguments != null && arguments.outsideState.contains(object))
+                || log.arrays().ephemeral.isSpared(object)
                 || (CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object));
     }
 

@@ -41,6 +41,13 @@ class NewObjectsTest {
         check(setup, "Elements", "all", STRICT);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"PLUGIN", "AGENT"})
+    @SlowExcept(1)
+    void objectsThatAnEphemeralFieldDeclares_keepTheirChanges_unlessTheyAreState(Setup setup) throws Exception {
+        check(setup, "Statistics", "all", STRICT);
+    }
+
     @Test
     void newObjectThatAnotherThreadHasChanged_staysInTheState() throws Exception {
         check(Setup.PLUGIN, "Carried", "threads");
