@@ -132,6 +132,7 @@
                         <include>dev.reknit.runtime.redundancy.PoolTestingTest</include>
                         <include>dev.reknit.runtime.retry.ArgumentsTest</include>
                         <include>dev.reknit.runtime.retry.FailureCostTest</include>
+                        <include>dev.reknit.runtime.retry.ResultPredicateTest</include>
                         <include>dev.reknit.runtime.resilient</include>
                         <include>dev.reknit.runtime.scope</include>
                         <include>dev.reknit.runtime.timeout.WorkersInVirtualTimeTest</include>

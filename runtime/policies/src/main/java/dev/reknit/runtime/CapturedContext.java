@@ -77,7 +77,9 @@ public final class CapturedContext {
         ClassLoader before = current.getContextClassLoader();
         ListenerFrame frameBefore = ListenerFrame.current();
         current.setContextClassLoader(loader);
-        ListenerFrame.setCurrent(listenerFrame);
+        if (listenerFrame != frameBefore) {
+            ListenerFrame.setCurrent(listenerFrame);
+        }
         if (attempt != null) {
             AttemptStack.push(attempt);
         }
@@ -92,7 +94,9 @@ public final class CapturedContext {
             if (attempt != null) {
                 AttemptStack.pop();
             }
-            ListenerFrame.setCurrent(frameBefore);
+            if (listenerFrame != frameBefore) {
+                ListenerFrame.setCurrent(frameBefore);
+            }
             current.setContextClassLoader(before);
         }
     }

@@ -51,7 +51,10 @@ final class AttemptsWrapper {
     /** Whether the only slot is entered just if the gate returns a policy chain, since no annotation needs it. */
     private final boolean isSlotOptional;
 
-    /** Whether the admissions receive the result when they are left, because it may be classified as a failure. */
+    /**
+     * Whether the admissions receive the result when they are left, because a policy may reject it. A setting can add
+     * such a test, so an object is always passed. A primitive would need a box.
+     */
     private final boolean passesResult;
 
     /** The frame types of the locals that hold the policy chain and the admission tickets. */
@@ -67,7 +70,7 @@ final class AttemptsWrapper {
     private AttemptsWrapper(Emitter emit, String owner, Constant gate, MethodPlan method) {
         this.isSlotOptional = method.hasNoAdmissions();
         int slots = isSlotOptional ? 1 : method.slots();
-        this.passesResult = method.classifiesResults();
+        this.passesResult = method.testsResult() || emit.result().getSort() >= Type.ARRAY;
         this.emit = emit;
         this.code = emit.code();
         this.owner = owner;

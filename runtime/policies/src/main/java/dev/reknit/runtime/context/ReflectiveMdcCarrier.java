@@ -50,7 +50,9 @@ final class ReflectiveMdcCarrier implements ContextCarrier {
 
     private Restored swap(@Nullable Map<String, String> captured) {
         Map<String, String> before = current();
-        put(captured);
+        if (captured != null || before != null) {
+            put(captured);
+        }
         return before == null ? toEmpty : () -> put(before);
     }
 

@@ -33,7 +33,15 @@ final class ExposingLayer implements Layer, CallTimeLimit {
 
         @Override
         public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
-            boolean left = retries.leave(ticket, self, key);
+            return popIf(retries.leave(ticket, self, key));
+        }
+
+        @Override
+        public boolean leave(long ticket, @Nullable Object self, @Nullable Object key, @Nullable Object result) {
+            return popIf(retries.leave(ticket, self, key, result));
+        }
+
+        private static boolean popIf(boolean left) {
             if (left) {
                 AttemptStack.pop();
             }

@@ -17,7 +17,27 @@ record RetryAdmission(RetryPolicy policy, Watch watch) implements Admission {
 
     @Override
     public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
-        boolean left = !policy.testsResults() && (!policy.timesCalls() || watch.leave(ticket));
+        return !policy.testsResults() && leaveWithAnswer(ticket, self, key);
+    }
+
+    @Override
+    public boolean leave(long ticket, @Nullable Object self, @Nullable Object key, @Nullable Object result) {
+        FirstResults results = policy.firstResults();
+        if (results == null) {
+            return leave(ticket, self, key);
+        }
+        if (!results.accepts(self, result)) {
+            return false;
+        }
+        boolean left = leaveWithAnswer(ticket, self, key);
+        if (!left) {
+            results.keepAcceptance();
+        }
+        return left;
+    }
+
+    private boolean leaveWithAnswer(long ticket, @Nullable Object self, @Nullable Object key) {
+        boolean left = !policy.timesCalls() || watch.leave(ticket);
         if (left) {
             policy.answered(self, key);
         }

@@ -5,6 +5,7 @@ import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.FailureMatcher;
+import dev.reknit.runtime.Guarded.ResultTest;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Suppressed;
@@ -42,6 +43,9 @@ final class RetryLayer implements Layer, CallTimeLimit {
 
     private int attempts;
 
+    /** The fast path's decision about the first result; null if it has made none, and after that attempt. */
+    private @Nullable ResultTest decided;
+
     /** Null unless the retries can pause, or the call awaits a recovery. */
     private final @Nullable CalleeFeedback feedback;
 
@@ -67,6 +71,8 @@ final class RetryLayer implements Layer, CallTimeLimit {
         this.policy = policy;
         this.run = run;
         this.feedback = policy.learnsFromCalls() ? new CalleeFeedback(policy, run) : null;
+        FirstResults firstResults = policy.firstResults();
+        this.decided = firstResults == null ? null : firstResults.take();
         // If the policy times calls, the fast path may have started the limit. The ticket identifies that timer.
         long startedTimer = policy.timesCalls() ? ticket : 0;
         this.limit = new RetryDeadline(run, policy.settings().maxDurationNanos(), startedTimer);
@@ -159,7 +165,8 @@ final class RetryLayer implements Layer, CallTimeLimit {
             policy.markGivenUp(run);
             return false;
         }
-        boolean qualifiesForRetry = policy.callsForRetry(run);
+        boolean qualifiesForRetry = policy.callsForRetry(run, decided);
+        decided = null;
         if (feedback != null) {
             feedback.attemptEnded(qualifiesForRetry);
         }

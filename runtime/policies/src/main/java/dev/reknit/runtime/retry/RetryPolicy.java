@@ -66,6 +66,9 @@ final class RetryPolicy implements Policy {
     /** Selects the results that are retried; null for none. */
     private final @Nullable ResultTest resultTest;
 
+    /** Applies {@link #resultTest} on the fast path; null if there is none, or the method is asynchronous. */
+    private final @Nullable FirstResults firstResults;
+
     private final @Nullable BudgetShare budget;
     private final String budgetName;
     private final Environment environment;
@@ -127,6 +130,7 @@ final class RetryPolicy implements Policy {
         resultTest = retry.on().isEmpty()
                 ? adaptResultTest((Predicate<@Nullable Object>) options.get(PolicyOptions.RESULT_TEST), context)
                 : context.method().resultTest("Retry.on", retry.on());
+        firstResults = resultTest == null || context.method().asynchronous() ? null : new FirstResults(resultTest);
     }
 
     /** Adapts the predicate of another library, which saw a null result, but not an empty publisher. */
@@ -319,16 +323,23 @@ final class RetryPolicy implements Policy {
         return resultTest != null;
     }
 
+    @Nullable
+    FirstResults firstResults() {
+        return firstResults;
+    }
+
     /**
      * Returns whether the outcome of an attempt qualifies for a retry. A result does if its verdict or
      * {@link #resultTest} asks for one. A failure must pass every test: {@code retryOn} and {@code abortOn}, the
      * predicates of the options, its verdict, and {@link RulesOutRetry}.
+     *
+     * @param decided stands in for {@link #resultTest} if the fast path has applied that to this result
      */
-    boolean callsForRetry(Run run) throws Throwable {
+    boolean callsForRetry(Run run, @Nullable ResultTest decided) throws Throwable {
         Throwable failure = run.failure();
         if (failure == null) {
-            return run.verdict().repeat() != Repeat.NEVER
-                    || (resultTest != null && resultTest.test(run.self(), run.value()));
+            ResultTest test = decided != null ? decided : resultTest;
+            return run.verdict().repeat() != Repeat.NEVER || (test != null && test.test(run.self(), run.value()));
         }
         // A call that awaits a recovery outlasts an open breaker, even if retryOn does not list its rejection.
         boolean awaited = awaitsRecovery() && failure instanceof CircuitBreakerOpenException;

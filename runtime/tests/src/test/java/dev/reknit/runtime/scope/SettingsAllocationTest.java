@@ -45,7 +45,6 @@ class SettingsAllocationTest {
 
     /** These give each call work that needs objects, just as they do in the annotation. */
     private static final Set<String> WORK_FOR_EACH_CALL = Set.of(
-            "Retry/on", // Passes the result to the application's method.
             "Fallback/lastKnownGood", // Keeps the result.
             "Timeout/mode", // Runs the body on another thread.
             "RateLimit/shared", // Asks the back end.
@@ -57,6 +56,7 @@ class SettingsAllocationTest {
 
     private static final Map<String, String> VALUES = Map.of(
             "Classify/value", "dev.reknit.runtime.classify.HttpFailures",
+            "Retry/on", "isEmpty",
             "Classify/failIf", "isEmpty",
             "Classify/retryIf", "isEmpty",
             "CircuitBreaker/minimumCalls", "5",
