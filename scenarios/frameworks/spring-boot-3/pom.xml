@@ -233,11 +233,12 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
                 <configuration>
-                    <!-- These use types of Spring Boot 4, or the starter's source folder. -->
+                    <!-- These use types of Spring Boot 4 or OpenTelemetry, or the starter's source folder. -->
                     <testExcludes>
                         <testExclude>**/ImportedClients.java</testExclude>
                         <testExclude>**/MetadataTest.java</testExclude>
                         <testExclude>**/NamedConfigurationSource.java</testExclude>
+                        <testExclude>**/OpenTelemetryBeanTest.java</testExclude>
                     </testExcludes>
                 </configuration>
             </plugin>

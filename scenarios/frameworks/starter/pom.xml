@@ -40,7 +40,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-invoker-plugin</artifactId>
                 <configuration>
-                    <!-- The starter's own tests and samples/shop use the newest Spring Boot. -Pslow builds all projects. -->
+                    <!-- The starter's own tests and samples/booking use the newest Spring Boot. -Pslow builds all projects. -->
                     <pomIncludes>
                         <pomInclude>boot-3.5/pom.xml</pomInclude>
                     </pomIncludes>

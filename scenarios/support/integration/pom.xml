@@ -33,7 +33,6 @@
         <module>../../../samples/bank-transfer</module>
         <module>../../../samples/two-phase-commit</module>
         <module>../../../samples/load-balancer</module>
-        <module>../../../samples/shop</module>
         <module>../../../samples/booking</module>
         <module>../../../benchmarks</module>
     </modules>

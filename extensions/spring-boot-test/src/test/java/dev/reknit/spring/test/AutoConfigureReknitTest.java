@@ -8,6 +8,7 @@ import dev.reknit.Fallback;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.Retry;
+import dev.reknit.Timeout;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.Breakers;
@@ -15,6 +16,7 @@ import dev.reknit.testkit.Chaos;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.VirtualTime;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.RepeatedTest;
@@ -27,6 +29,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
+import reactor.core.publisher.Mono;
 
 /**
  * With {@code @AutoConfigureReknit}, a test's virtual time, faults and breakers also apply on the threads of the
@@ -55,6 +58,17 @@ class AutoConfigureReknitTest {
 
         int cached() {
             return 990;
+        }
+
+        @Fallback(fallbackMethod = "someDay")
+        @Retry(maxRetries = 1, jitter = 0)
+        @Timeout(60_000)
+        Mono<String> delivery() {
+            return Mono.just("tomorrow");
+        }
+
+        Mono<String> someDay() {
+            return Mono.just("some day");
         }
     }
 
@@ -111,6 +125,15 @@ class AutoConfigureReknitTest {
         assertThat(chaos.struck()).isEqualTo(2);
         assertThat(time.now()).hasMinutes(1);
         assertThat(events.only(Event.GaveUp.class).attempts()).isEqualTo(2);
+    }
+
+    @Test
+    void publisherHangsForAThreadOfAServer_timesOutInVirtualTime(VirtualTime time, Chaos chaos) throws Exception {
+        assertThat(server.submit(() -> prices.delivery().block()).get()).isEqualTo("tomorrow");
+        chaos.in(Prices.class, "delivery").hang();
+
+        assertThat(time.await(CompletableFuture.supplyAsync(() -> prices.delivery().block(), server)))
+                .isEqualTo("some day");
     }
 
     @Test
