@@ -10,7 +10,7 @@
 
     <artifactId>reknit-scenarios-manual</artifactId>
     <name>Reknit: the manual against the product</name>
-    <description>Runs the durable tutorial, and checks the reference pages against the code.</description>
+    <description>Runs the commands of guides, and checks the reference pages against the code.</description>
 
     <dependencies>
         <dependency>

@@ -138,21 +138,33 @@ class CheckTest {
     }
 
     @Test
-    void renameOfTheTutorial_failsAsTheGuideShows_andPassesWithTheAdvice() throws Exception {
-        List<String> versions = Stream.of(
-                        Page.of("state/durable-service.md").text().split("```(java.*)?", -1))
-                .filter(each -> each.contains("class Stock {"))
-                .toList();
-        deploy(versions.get(0) + "class Main { Main() { new Stock().change(\"tea\", 10); } }");
+    void renameOfTheGuide_failsAsItShows_andPassesWithTheAdvice() throws Exception {
+        String stock = """
+                import dev.reknit.*;
+                import java.util.*;
+
+                @Checkpointed
+                class Stock {
+                    %2$s private final Map<String, Integer> %1$s = new TreeMap<>();
+                    %3$s
+
+                    @Journaled
+                    void change(String item, int amount) {
+                        %1$s.merge(item, amount, Math::addExact);
+                    }
+                }
+                """;
+        deploy(stock.formatted("counts", "", "") + "class Main { Main() { new Stock().change(\"tea\", 10); } }");
         Map<String, byte[]> before = files(store);
         String advice = "@FormerNames(\"counts\")";
+        String renamed = stock.formatted("available", advice, "private long sold;");
 
         Result forgotten =
-                check(Build.of(folder, versions.get(1).replace(advice, "")).woven());
+                check(Build.of(folder, renamed.replace(advice, "")).woven());
 
         forgotten.is(1, advice);
         assertThat(Page.of("state/schema-evolution.md").text()).contains(forgotten.text);
-        check(Build.of(folder, versions.get(1)).woven()).is(0, "1 object checked. Every stored value arrives");
+        check(Build.of(folder, renamed).woven()).is(0, "1 object checked. Every stored value arrives");
         assertThat(files(store)).containsExactlyEntriesOf(before);
     }
 

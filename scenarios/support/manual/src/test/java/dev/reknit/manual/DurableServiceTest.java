@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the tutorial, and the guide that continues it. */
+/** Follows the guide to a durable service, and the one that continues it. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("integration")
-class DurableTutorialTest {
+class DurableServiceTest {
     @TempDir
     Path folder;
 
@@ -22,7 +22,7 @@ class DurableTutorialTest {
     void everyCommand_printsWhatThePageShows() throws Exception {
         try (Terminal terminal = new Terminal(folder)) {
             assertThat(terminal.follow(Page.of("state/durable-service.md").text()))
-                    .isGreaterThan(15);
+                    .isGreaterThan(8);
         }
     }
 

@@ -93,20 +93,13 @@ final class Terminal implements AutoCloseable {
     private String run(List<String> words) throws Exception {
         return switch (words.get(0)) {
             case "mvn" -> build();
-            case "java" ->
-                startServer(
-                        words.stream().filter(each -> each.startsWith("-D")).toList(),
-                        words.get(words.indexOf("Server") + 1));
+            case "java" -> startServer(words.get(words.indexOf("Server") + 1));
             case "curl" -> request(words.contains("POST") ? "POST" : "GET", words.get(words.size() - 1));
             case "kill" -> kill(words.contains("-9"), words.contains("$(jobs") ? servers.size() : 1);
             case "reknit" -> output(Reknit.class.getName(), words.subList(1, words.size()));
             case "export" -> {
                 String[] assignment = words.get(1).split("=", 2);
                 variables.put("\"$" + assignment[0] + "\"", assignment[1].replace("'", ""));
-                yield "";
-            }
-            case "rm" -> {
-                Files.move(folder.resolve(words.get(2)), folder.resolve("removed"));
                 yield "";
             }
             default -> throw new AssertionError("unknown command: " + words);
@@ -129,8 +122,8 @@ final class Terminal implements AutoCloseable {
         return "";
     }
 
-    private String startServer(List<String> options, String pagePort) throws IOException {
-        servers.push(java(options, "Server", List.of("0")));
+    private String startServer(String pagePort) throws IOException {
+        servers.push(java("Server", List.of("0")));
         String line = servers.element().inputReader().readLine();
         assertThat(line).as(errors()).isNotNull();
         String port = line.substring(line.lastIndexOf(' ') + 1);
@@ -169,15 +162,14 @@ final class Terminal implements AutoCloseable {
 
     /** Runs a program that must succeed, and returns its output. */
     String output(String main, List<String> arguments) throws Exception {
-        Process command = java(List.of(), main, arguments);
+        Process command = java(main, arguments);
         String printed = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(command.waitFor()).as(printed + errors()).isZero();
         return printed;
     }
 
-    private Process java(List<String> options, String main, List<String> arguments) throws IOException {
+    private Process java(String main, List<String> arguments) throws IOException {
         ProcessBuilder builder = ChildJvm.java()
-                .options(options)
                 .classPath(woven + File.pathSeparator + CLASS_PATH)
                 .main(main, arguments);
         builder.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
