@@ -25,7 +25,9 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -68,7 +70,13 @@ class EventCodesTest {
             .filter(each -> each.path().matches("(runtime|extensions|agent|weaver)/(?!tests/).*src/main/.*"))
             .toList();
 
-    private record Row(String code, String topic, String level, String headline, String fields, String type) {}
+    private static final Pattern HEADLINE = Pattern.compile("^\\*(.+?)\\.\\* ");
+
+    private record Row(String code, String topic, String level, String headline, String fields) {
+        Row {
+            headline = headline.toLowerCase(Locale.ROOT); // The page capitalizes it.
+        }
+    }
 
     @Test
     void tables_listEveryCodeOnce() throws IOException {
@@ -87,15 +95,10 @@ class EventCodesTest {
     @Test
     void rows_describeTheEventsWithTheirCode() throws Exception {
         for (Row row : rows()) {
-            Event event = sample(code(row.code()), row.type());
-            assertThat(row)
-                    .isEqualTo(new Row(
-                            row.code(),
-                            event.topic(),
-                            event.severity().name(),
-                            event.message(),
-                            fields(event),
-                            row.type()));
+            assertThat(samples(code(row.code())))
+                    .map(event ->
+                            new Row(row.code(), event.topic(), event.severity().name(), event.message(), fields(event)))
+                    .contains(row);
         }
     }
 
@@ -192,13 +195,14 @@ class EventCodesTest {
                 introduction += line;
             } else if (!topic.isEmpty() && line.startsWith("| `")) {
                 String[] cells = line.replace("`", "").split(" *\\| *", -1);
-                String own = cells[4].isEmpty() ? stated(introduction, "default fields are") : cells[4];
+                String own = cells[3].isEmpty() ? stated(introduction, "default fields are") : cells[3];
                 String fields = Stream.of(stated(introduction, "fields follow"), own)
                         .filter(each -> !each.isEmpty())
                         .collect(Collectors.joining(", "));
-                String type = cells[6].isEmpty() ? stated(introduction, "default record is") : cells[6];
-                rows.add(new Row(cells[1], topic, cells[2], cells[3], fields, type));
-                assertThat(cells[5]).as("what to do about %s", cells[1]).endsWith(".");
+                Matcher shown = HEADLINE.matcher(cells[4]);
+                String headline = shown.find() ? shown.group(1) : code(cells[1]).message();
+                rows.add(new Row(cells[1], topic, cells[2], headline, fields));
+                assertThat(cells[4]).as("what to do about %s", cells[1]).endsWith(".");
             }
         }
         return rows;
@@ -223,19 +227,26 @@ class EventCodesTest {
                 : Stream.of(type);
     }
 
+    /** Returns an event of each record that can have the code. */
+    private static List<Event> samples(EventCode code) throws ReflectiveOperationException {
+        List<Event> samples = new ArrayList<>();
+        for (Class<?> type : RECORDS) {
+            sample(code, type).ifPresent(samples::add);
+        }
+        return samples;
+    }
+
     /** Constructs a record with those values that decide on codes, until it has the given code. */
-    private static Event sample(EventCode code, String record) throws ReflectiveOperationException {
-        Class<?> type = RECORDS.stream()
-                .filter(each -> each.getCanonicalName().endsWith("." + record))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no record " + record));
+    private static Optional<Event> sample(EventCode code, Class<?> type) throws ReflectiveOperationException {
         List<String> texts = List.of("", "Bulkhead", "RateLimit");
         if (code instanceof Condition condition) {
             Notice notice = condition.with(condition.definition().fields().toArray());
             if (type == Notice.class) {
-                return notice;
+                return Optional.of(notice);
             }
             texts = List.of(notice.text());
+        } else if (type == Notice.class) {
+            return Optional.empty();
         }
         Class<?>[] types = Stream.of(type.getRecordComponents())
                 .map(RecordComponent::getType)
@@ -252,11 +263,11 @@ class EventCodesTest {
                 }
                 Event event = (Event) type.getConstructor(types).newInstance(values);
                 if (event.eventCode().equals(code)) {
-                    return event;
+                    return Optional.of(event);
                 }
             }
         }
-        throw new AssertionError(record + " never has the code " + code);
+        return Optional.empty();
     }
 
     private static String fields(Event event) {
