@@ -38,7 +38,9 @@ class OpenTelemetryBeanTest {
                         AutoConfigurations.of(ReknitAutoConfiguration.class, ReknitTracingAutoConfiguration.class))
                 .withBean(
                         OpenTelemetry.class,
-                        () -> OpenTelemetrySdk.builder().setTracerProvider(provider).build())
+                        () -> OpenTelemetrySdk.builder()
+                                .setTracerProvider(provider)
+                                .build())
                 .withBean(Tracer.class, () -> bridge)
                 .run(context -> {
                     assertThatThrownBy(OpenTelemetryBeanTest::fail).isInstanceOf(IllegalStateException.class);

@@ -132,7 +132,8 @@ class AutoConfigureReknitTest {
         assertThat(server.submit(() -> prices.delivery().block()).get()).isEqualTo("tomorrow");
         chaos.in(Prices.class, "delivery").hang();
 
-        assertThat(time.await(CompletableFuture.supplyAsync(() -> prices.delivery().block(), server)))
+        assertThat(time.await(
+                        CompletableFuture.supplyAsync(() -> prices.delivery().block(), server)))
                 .isEqualTo("some day");
     }
 

@@ -64,6 +64,7 @@ class EventCodesTest {
                             Notice.class),
                     Stream.of(LeaseEvent.class.getClasses()))
             .flatMap(EventCodesTest::records)
+            .filter(each -> each.isRecord() && Event.class.isAssignableFrom(each))
             .toList();
 
     private static final List<House.Source> PRODUCT = House.sources(".java").stream()
@@ -99,6 +100,7 @@ class EventCodesTest {
                     .map(event ->
                             new Row(row.code(), event.topic(), event.severity().name(), event.message(), fields(event)))
                     .contains(row);
+            assertThat(row.fields().split(", ")).as(row.code()).doesNotHaveDuplicates();
         }
     }
 
@@ -281,7 +283,6 @@ class EventCodesTest {
             @Override
             public void putAlias(String name, Object value) {}
         });
-        assertThat(names).doesNotHaveDuplicates();
         return String.join(", ", names);
     }
 }

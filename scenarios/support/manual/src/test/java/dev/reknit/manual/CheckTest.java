@@ -159,8 +159,7 @@ class CheckTest {
         String advice = "@FormerNames(\"counts\")";
         String renamed = stock.formatted("available", advice, "private long sold;");
 
-        Result forgotten =
-                check(Build.of(folder, renamed.replace(advice, "")).woven());
+        Result forgotten = check(Build.of(folder, renamed.replace(advice, "")).woven());
 
         forgotten.is(1, advice);
         assertThat(Page.of("state/schema-evolution.md").text()).contains(forgotten.text);
