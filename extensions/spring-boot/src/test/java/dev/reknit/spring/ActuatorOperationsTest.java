@@ -27,7 +27,11 @@ import org.springframework.test.annotation.DirtiesContext;
 @SpringBootTest(
         classes = ActuatorOperationsTest.Application.class,
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
-        properties = {"spring.config.name=shop", "management.endpoint.reknit.access=unrestricted"})
+        properties = {
+            "spring.config.name=shop",
+            "management.endpoint.reknit.access=unrestricted",
+            "management.prometheus.metrics.export.enabled=true"
+        })
 @DirtiesContext
 class ActuatorOperationsTest {
     private static final String JSON = "application/json";
