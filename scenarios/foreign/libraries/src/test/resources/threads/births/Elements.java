@@ -8,6 +8,18 @@ import org.library.Plain;
 public class Elements {
     static Rates rates;
 
+    static int[] squares;
+
+    static void square(int[] table) {
+        for (int i = 0; i < table.length; i++) table[i] = i * i;
+    }
+
+    static void createSquares() {
+        int[] table = new int[4];
+        square(table);
+        squares = table;
+    }
+
     static class Rates {
         final int[] flat = new int[100];
         final int[][] grid = new int[300][300];
@@ -105,11 +117,13 @@ public class Elements {
         for (int i = 0; i < 3; i++) {
             failing(() -> call(() -> {
                 rates = rates != null ? rates : new Rates();
+                createSquares();
                 shelf.take(1);
                 fail();
             }));
         }
         Plain.expect("a new helper", rates, "2 5 7 [1, 2, 3] first");
+        Plain.expect("a table that another method has filled", squares[3], 9);
         Plain.expect("ephemeral arrays", attempts[0] + " " + histogram[1][50] + " " + counts.get("calls")[0], "3 3 3");
         Plain.expect("an ephemeral array of a part", shelf.visits[0], 3);
         Plain.expect("arrays of the state", total[0] + " " + Arrays.deepToString(shelf.stock), "0 [[1], [2]]");

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.*;
 import org.library.Plain;
 
 /** A failed call keeps the changes of the objects that an ephemeral field declares, and restores state and entities. */
-public class Statistics {
+public class Statistics extends Inherited {
     static class Counts {
         private int failures;
         private final List<String> keys = new ArrayList<>();
@@ -22,6 +22,21 @@ public class Statistics {
 
     static class Slot {
         private String event;
+    }
+
+    record Report(List<String> lines, int[] count) {}
+
+    static class Recorder implements java.util.function.IntSupplier {
+        private int events;
+
+        @Override
+        public int getAsInt() {
+            return ++events;
+        }
+    }
+
+    static class Session {
+        public int credit;
     }
 
     static class Order {
@@ -70,6 +85,18 @@ public class Statistics {
     @Ephemeral
     private final Repository repository = new Repository();
 
+    @Ephemeral
+    private final Report report = new Report(new ArrayList<>(), new int[1]);
+
+    @Ephemeral
+    private final List<java.util.function.IntSupplier> listeners = List.of(new Recorder());
+
+    private final transient List<Session> sessions = new ArrayList<>(List.of(new Session()));
+    private final transient List<String> open = new ArrayList<>();
+
+    @Ephemeral
+    private final Map<String, List<String>> byState = Map.of("open", open);
+
     private final List<Order> orders = new ArrayList<>(List.of(new Order()));
 
     @Checkpointed
@@ -81,6 +108,17 @@ public class Statistics {
         hits.get("a").count++;
         errors.computeIfAbsent("a", any -> new ArrayList<>()).add("e");
         body.run();
+    }
+
+    @Checkpointed
+    void charge(Session session) {
+        session.credit--;
+        byState.get("open").add("charge");
+        report.lines().add("line");
+        report.count()[0]++;
+        listeners.get(0).getAsInt();
+        timer.tick();
+        Elements.fail();
     }
 
     @Checkpointed
@@ -132,6 +170,11 @@ public class Statistics {
         Customer customer = repository.rows.get(1);
         Plain.expect("a repository's entity", customer.points + " " + customer.notes, "0 []");
 
+        Elements.failing(() -> charge(sessions.get(0)));
+        Plain.expect("a record", report.lines() + " " + report.count()[0], "[line] 1");
+        Plain.expect("a listener and an inherited field", listeners.get(0).getAsInt() + " " + timer.tick(), "2 2");
+        Plain.expect("parts of transient fields", sessions.get(0).credit + " " + open, "0 []");
+
         call(() -> Elements.failing(() -> call(Elements::fail)));
         expectCalls("a failed inner call", 5);
         Elements.failing(() -> call(() -> {
@@ -160,4 +203,17 @@ public class Statistics {
         ledger.add(2);
         Plain.expect("a durable object", ledger.counts.failures + " " + ledger.counts.keys + " " + (ledger.sum - before), "2 [k, k] 2");
     }
+}
+
+class Inherited {
+    static class Timer {
+        private int ticks;
+
+        int tick() {
+            return ++ticks;
+        }
+    }
+
+    @Ephemeral
+    protected final Timer timer = new Timer();
 }

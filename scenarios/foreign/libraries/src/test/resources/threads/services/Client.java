@@ -17,6 +17,17 @@ public class Client {
         return requests.size();
     }
 
+    /** Has neither a lock nor a volatile field, as a queue for one producer. */
+    public static class Sequence {
+        private static final java.lang.invoke.VarHandle LONGS =
+                java.lang.invoke.MethodHandles.arrayElementVarHandle(long[].class);
+        private final long[] next = new long[1];
+
+        public void publish() {
+            LONGS.setRelease(next, 0, next[0] + 1);
+        }
+    }
+
     /** Has no lock of its own. */
     public static class Facade {
         private final Client client = new Client();

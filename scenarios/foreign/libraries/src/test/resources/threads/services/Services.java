@@ -26,6 +26,7 @@ public class Services {
         print("ephemeral limiter", () -> declared.fail(declared::login), () -> declared.checks);
 
         asked("block", new Client());
+        asked("ordered write", new Client.Sequence());
         asked("final field", new Client.Facade());
         asked("in a library's list", ImmutableList.of(new Client()));
         asked("in the JDK's list", List.of(new Client()));

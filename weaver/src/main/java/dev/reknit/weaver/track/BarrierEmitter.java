@@ -265,8 +265,13 @@ final class BarrierEmitter {
         hasBarriers = true;
     }
 
-    /** Reports the array on top of the stack as new. This only spares entries, so it counts as no barrier. */
-    void afterArrayCreation(int dimensions) {
+    /**
+     * Reports the array on top of the stack as new.
+     *
+     * @param isBarrier whether the method needs a body with barriers for this alone, since another may fill the array
+     */
+    void afterArrayCreation(int dimensions, boolean isBarrier) {
+        hasBarriers |= isBarrier;
         code.visitInsn(Opcodes.DUP);
         code.visitIntInsn(Opcodes.SIPUSH, dimensions);
         pushLog();

@@ -413,7 +413,7 @@ final class Barriers extends Operands {
         }
         super.visitTypeInsn(opcode, type);
         if (opcode == Opcodes.ANEWARRAY) {
-            afterArrayCreation(1);
+            afterArrayCreation(1, !type.equals(Names.OBJECT)); // Most arrays of objects hold variable arguments.
         }
     }
 
@@ -421,20 +421,20 @@ final class Barriers extends Operands {
     public void visitIntInsn(int opcode, int operand) {
         super.visitIntInsn(opcode, operand);
         if (opcode == Opcodes.NEWARRAY) {
-            afterArrayCreation(1);
+            afterArrayCreation(1, /* isBarrier= */ true);
         }
     }
 
     @Override
     public void visitMultiANewArrayInsn(String descriptor, int dimensions) {
         super.visitMultiANewArrayInsn(descriptor, dimensions);
-        afterArrayCreation(dimensions);
+        afterArrayCreation(dimensions, /* isBarrier= */ true);
     }
 
     /** A library's arrays are left to {@code LibraryParts}, which knows of all that it has written. */
-    private void afterArrayCreation(int dimensions) {
+    private void afterArrayCreation(int dimensions, boolean isBarrier) {
         if (!openFields.index().weavesLibrary()) {
-            emit.afterArrayCreation(dimensions);
+            emit.afterArrayCreation(dimensions, isBarrier);
         }
     }
 
@@ -474,7 +474,7 @@ final class Barriers extends Operands {
             emit.afterUntrackedCreation();
         }
         if (returnsNewArray(owner, name, descriptor)) {
-            afterArrayCreation(1);
+            afterArrayCreation(1, /* isBarrier= */ false);
         }
     }
 

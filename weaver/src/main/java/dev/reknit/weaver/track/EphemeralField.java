@@ -8,6 +8,8 @@ import dev.reknit.weaver.model.FieldModel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.signature.SignatureReader;
 import net.bytebuddy.jar.asm.signature.SignatureVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
@@ -16,21 +18,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * An ephemeral field whose type mentions objects that log their changes, so that a rollback must spare them.
  *
- * @param nestedClasses the mentioned classes that are tracked only because they belong to the nest
+ * @param nestedClasses the classes in the nest of its holder that have a mentioned type, and are not state
  */
 record EphemeralField(boolean isFinal, List<String> nestedClasses) {
-    /** Returns null if the type mentions no such class, no array, and no collection as a type argument. */
-    static @Nullable EphemeralField of(FieldModel field, String owner, OpenFields fields) {
+    /**
+     * Returns null if the type mentions no such class, no array, and no collection as a type argument.
+     *
+     * @param reader the class that reads the field, and must be able to name the nested classes
+     */
+    static @Nullable EphemeralField of(FieldModel field, ClassModel declarer, ClassModel reader, ClassIndex index) {
         String signature = Objects.requireNonNullElse(field.signature(), field.descriptor());
         List<String> mentioned = classesIn(signature);
-        List<String> nested = mentioned.stream()
-                .distinct()
-                .filter(each -> fields.nest().find(each) != null && !isState(each, owner, fields.index()))
+        List<String> nested = nestmates(declarer, index)
+                .filter(each -> (each.access() & (Opcodes.ACC_ABSTRACT | Opcodes.ACC_ENUM)) == 0)
+                .filter(each -> (each.access() & Opcodes.ACC_PUBLIC) != 0
+                        || each.packagePrefix().equals(reader.packagePrefix()))
+                .filter(each -> mentioned.stream().anyMatch(type -> is(each.name(), type, index)))
+                .filter(each -> !isState(each, declarer, index))
+                .map(ClassModel::name)
                 .toList();
-        boolean hasInnerCollection = mentioned.stream().skip(1).anyMatch(each -> isCollection(each, fields.index()));
+        boolean hasInnerCollection = mentioned.stream()
+                .skip(1)
+                .anyMatch(each -> is(each, "java/util/Collection", index) || is(each, "java/util/Map", index));
         return signature.contains("[") || hasInnerCollection || !nested.isEmpty()
                 ? new EphemeralField(field.isFinal(), nested)
                 : null;
+    }
+
+    private static Stream<ClassModel> nestmates(ClassModel type, ClassIndex index) {
+        String host = type.nest().host();
+        return (host == null ? Stream.of(type) : index.find(host).stream())
+                .flatMap(each -> each.nest().members().stream())
+                .flatMap(each -> index.find(each).stream());
     }
 
     private static List<String> classesIn(String signature) {
@@ -44,20 +63,16 @@ record EphemeralField(boolean isFinal, List<String> nestedClasses) {
         return names;
     }
 
-    private static boolean isCollection(String name, ClassIndex index) {
-        return index.isSubtype(name, "java/util/Collection").orElse(false)
-                || index.isSubtype(name, "java/util/Map").orElse(false);
+    private static boolean is(String type, String supertype, ClassIndex index) {
+        return !supertype.equals(Names.OBJECT)
+                && (type.equals(supertype) || index.isSubtype(type, supertype).orElse(false));
     }
 
-    /** Returns whether a class has state annotations, or the field's owner declares it as state. */
-    private static boolean isState(String name, String owner, ClassIndex index) {
-        ClassModel holder = index.find(owner).orElse(null);
-        return holder == null
-                || StateTypes.of(holder, Roots.withArguments(holder.methods()), index)
-                        .declared()
-                        .contains(name)
-                || index.find(name).stream()
-                        .flatMap(each -> index.withSuperclasses(each).stream())
+    /** Returns whether a class has state annotations, or the holder of the field declares it as state. */
+    private static boolean isState(ClassModel nested, ClassModel holder, ClassIndex index) {
+        return StateTypes.of(holder, Roots.withArguments(holder.methods()), index).declared().stream()
+                        .anyMatch(each -> is(nested.name(), each, index))
+                || index.withSuperclasses(nested).stream()
                         .flatMap(each -> each.methods().stream())
                         .anyMatch(StateWrites::isAnnotated);
     }

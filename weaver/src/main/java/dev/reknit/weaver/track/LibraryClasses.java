@@ -167,15 +167,17 @@ final class LibraryClasses {
     /**
      * Returns the superclasses in a state that must be tracked, because a class can be tracked only together with its
      * superclasses. Those that only library classes extend are omitted.
+     *
+     * @param isSaved whether the state is durable
      */
-    Set<String> inherited(StateTypes types) {
+    Set<String> inherited(StateTypes types, boolean isSaved) {
         if (types.inherited().isEmpty()) {
             return Set.of();
         }
         Set<String> needed = new HashSet<>();
         for (String each : types.declared()) {
             ClassModel type = index.find(each).orElse(null);
-            if (type != null && !contains(each)) {
+            if (type != null && !contains(each) && (isSaved || !isWovenOnlyToBeSaved(type))) {
                 for (ClassModel above : index.withSuperclasses(type)) {
                     needed.add(above.name());
                 }

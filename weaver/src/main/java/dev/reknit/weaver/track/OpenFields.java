@@ -86,19 +86,26 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
     /** Returns the field if it is ephemeral, and its reads need a barrier. A library's are left to the runtime. */
     @Nullable
     EphemeralField ephemeral(String owner, String name) {
-        return RawClassFile.isPlatform(owner) || index.weavesLibrary()
+        ClassModel declarer = RawClassFile.isPlatform(owner) || index.weavesLibrary()
                 ? null
-                : field(owner, name)
+                : declarer(owner, name).orElse(null);
+        return declarer == null
+                ? null
+                : declarer.field(name)
                         .filter(each -> each.role() == FieldRole.EPHEMERAL && !each.isOfEphemeralClass())
-                        .map(each -> EphemeralField.of(each, owner, this))
+                        .map(each -> EphemeralField.of(each, declarer, type, index))
                         .orElse(null);
     }
 
     private Optional<FieldModel> field(String owner, String name) {
+        return declarer(owner, name).flatMap(each -> each.field(name));
+    }
+
+    private Optional<ClassModel> declarer(String owner, String name) {
         Optional<ClassModel> named = owner.equals(type.name()) ? Optional.of(type) : index.find(owner);
         return named.stream()
                 .flatMap(each -> index.withSuperclasses(each).stream())
-                .flatMap(each -> each.field(name).stream())
+                .filter(each -> each.field(name).isPresent())
                 .findFirst();
     }
 }

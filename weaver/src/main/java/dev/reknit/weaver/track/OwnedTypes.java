@@ -56,7 +56,7 @@ final class OwnedTypes {
     void add(StateTypes types) {
         if (owned.size() < LIMIT) {
             types.declared().forEach(this::add);
-            Set<String> superclasses = libraries.inherited(types);
+            Set<String> superclasses = libraries.inherited(types, /* isSaved= */ wovenInterface.equals(SAVEABLE));
             inherited.addAll(superclasses);
             superclasses.forEach(this::addCandidatesOfNest);
         }

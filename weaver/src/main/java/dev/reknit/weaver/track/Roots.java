@@ -51,7 +51,8 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
             if (isDurableClass || !methods.isEmpty() || isInState) {
                 owners.add(new Owner(each, methods));
             }
-            inherited |= checkpointedTypes.isInherited(each.type().name());
+            inherited |= checkpointedTypes.isInherited(each.type().name())
+                    || durableTypes.isInherited(each.type().name());
             durable |= isDurableClass
                     || durableTypes.isOwned(each.type())
                     || durableTypes.isInherited(each.type().name());

@@ -9,7 +9,9 @@ import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.regex.Pattern;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +98,8 @@ public final class ClassCode {
     private record Constant(int tag, int first, int second) {}
 
     private final DataInputStream in;
+    private static final String ORDERED_WRITE = "putOrdered.+|put.+Volatile|setRelease|setVolatile|compareAnd.+";
+
     private final Map<Integer, String> strings = new HashMap<>();
     private final Map<Integer, Constant> constants = new HashMap<>();
 
@@ -154,9 +158,17 @@ public final class ClassCode {
         return read(type).annotations;
     }
 
-    /** Returns whether an instance method that a class declares is synchronized, or has a synchronized block. */
-    public static boolean entersMonitor(Class<?> type) throws IOException {
+    /**
+     * Returns whether an instance method that a class declares is synchronized or has a synchronized block, or the
+     * class orders its accesses to memory by {@code Unsafe} or a {@code VarHandle}.
+     */
+    public static boolean synchronizes(Class<?> type) throws IOException {
         ClassCode file = read(type);
+        Collection<String> names = file.strings.values();
+        if ((names.contains("sun/misc/Unsafe") || names.contains("java/lang/invoke/VarHandle"))
+                && names.stream().anyMatch(Pattern.compile(ORDERED_WRITE).asMatchPredicate())) {
+            return true;
+        }
         for (Map.Entry<String, byte[]> each : file.code.entrySet()) {
             int flags = file.modifiers.getOrDefault(each.getKey(), 0);
             boolean enters = Modifier.isSynchronized(flags);

@@ -156,7 +156,8 @@ public final class EphemeralParts {
 
     /** An object with a lock has checkpointed methods of its own, so it is state. */
     private boolean isOfMentionedClass(Object object) {
-        return classes.contains(object.getClass()) && object instanceof Tracked tracked && tracked.reknit$lock() == null;
+        return classes.contains(object.getClass())
+                && !(object instanceof Tracked tracked && tracked.reknit$lock() != null);
     }
 
     /** Drops all references, after the outermost scope. */

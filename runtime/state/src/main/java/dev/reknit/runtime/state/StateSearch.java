@@ -1,6 +1,9 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.PartLayout;
+import dev.reknit.runtime.state.codecs.TypeRules;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -11,6 +14,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +24,18 @@ import org.jspecify.annotations.Nullable;
 final class StateSearch {
     private static final Set<String> PACKAGES_OF_ENTRIES =
             Set.of(UndoLog.class.getPackageName() + ".collections", UndoLog.class.getPackageName() + ".keys");
+
+    /** The fields that are rolled back but not saved, which the codecs of parts leave out. */
+    private static final ClassValue<List<Field>> TRANSIENT_FIELDS = new ClassCache<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return Stream.<Class<?>>iterate(type, each -> !each.isArray() && !TypeRules.isJdk(each), Class::getSuperclass)
+                    .filter(each -> TypeRules.find(type) == null && !TrackedCollection.class.isAssignableFrom(type))
+                    .flatMap(each -> Libraries.referenceFields(each).stream())
+                    .filter(each -> Libraries.role(each, type).isOnlyRolledBack())
+                    .toList();
+        }
+    };
 
     /** By changed object, the values of its entries and copies. */
     private final Map<Object, List<@Nullable Object>> oldValues = new IdentityHashMap<>();
@@ -48,6 +64,9 @@ final class StateSearch {
         roots.forEach(this::add);
         for (Object next = pending.poll(); next != null && !sought.isEmpty(); next = pending.poll()) {
             oldValues.getOrDefault(next, List.of()).forEach(this::add);
+            for (Field each : TRANSIENT_FIELDS.get(next.getClass())) {
+                add(Libraries.valueOf(each, next));
+            }
             if (isOfEntry(next)) {
                 addFields(next);
             } else if (!CarriedObjects.forEachReferenced(next, this::add)) {
@@ -79,17 +98,9 @@ final class StateSearch {
         for (Class<?> each = object.getClass(); each != null; each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
-                    add(valueOf(field, object));
+                    add(Libraries.valueOf(field, object));
                 }
             }
-        }
-    }
-
-    private static @Nullable Object valueOf(Field field, Object object) {
-        try {
-            return field.get(object);
-        } catch (IllegalAccessException impossible) {
-            throw new AssertionError(impossible);
         }
     }
 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Projects of several jars that do not set {@code state}. The agent then applies the deprecated <i>package rule</i>: it
@@ -93,6 +94,39 @@ class PackageRuleTest {
                 .unverified()
                 .module(way == Way.BUILD, user)
                 .module(SITE);
+    }
+
+    /** The superclass is woven in the second run, because the application has a subclass of it too. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "final Own own = new Own(); static class Own extends org.library.Base { int count; }"})
+    void librarysClass_whoseSuperclassHasATransientField_isRestoredWhole(String own) throws Exception {
+        String base = """
+            package org.library;
+            public abstract class Base { private transient String name; }
+            """;
+        String store = """
+            package org.library;
+            public class Store extends Base {
+                static class Cells { int[] values = {1}; }
+                private final Cells cells = new Cells();
+                public void grow() { cells.values[0] = 9; cells.values = Arrays.copyOf(cells.values, 2); }
+                public String toString() { return Arrays.toString(cells.values); }
+            }
+            """;
+        Project project = new Project(Way.AGENT, folder).byPackage().module(base, store).module("""
+            package com.acme.app;
+            public class Site {
+                private final org.library.Store store = new org.library.Store();
+                /*own*/
+                @Checkpointed void grow() { store.grow(); throw new ArithmeticException(); }
+                public static void main(String[] arguments) {
+                    Site site = new Site();
+                    try { site.grow(); } catch (ArithmeticException expected) { System.out.println(site.store); }
+                }
+            }
+            """.replace("/*own*/", own));
+
+        assertThat(project.run(MAIN)).containsExactly("[1]");
     }
 
     @Test

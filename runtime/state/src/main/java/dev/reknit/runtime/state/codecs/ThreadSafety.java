@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the objects of libraries that are written for several threads. Such an object has a lock, a synchronized
- * instance method or block, or a volatile field; or its final fields lead to such an object, or to a concurrent class
+ * instance method or block, a volatile field or an ordered write; or its final fields lead to such an object, or to a concurrent class
  * of the JDK. Only final fields count, so that the answer for an object never changes. Thread-safe.
  */
 public final class ThreadSafety {
@@ -118,7 +118,7 @@ public final class ThreadSafety {
                 finalFields.add(each);
             }
         }
-        return entersMonitor(type) ? SYNCHRONIZED : new Traits(false, List.copyOf(finalFields));
+        return hasSynchronizingCode(type) ? SYNCHRONIZED : new Traits(false, List.copyOf(finalFields));
     }
 
     /** Serializable data and Guava's graphs use volatile fields for values that they compute at their first use. */
@@ -129,9 +129,9 @@ public final class ThreadSafety {
                         && !field.getDeclaringClass().getPackageName().equals("com.google.common.graph"));
     }
 
-    private static boolean entersMonitor(Class<?> type) {
+    private static boolean hasSynchronizingCode(Class<?> type) {
         try {
-            return ClassCode.entersMonitor(type);
+            return ClassCode.synchronizes(type);
         } catch (IOException noClassFile) { // As in a native image.
             return Arrays.stream(type.getDeclaredMethods())
                     .anyMatch(each ->

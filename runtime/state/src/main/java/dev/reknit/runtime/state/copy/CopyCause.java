@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.copy;
 
 import dev.reknit.runtime.internal.CopyRemedies;
+import dev.reknit.runtime.state.codecs.CacheCodec;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.SavedContents;
@@ -49,6 +50,10 @@ final class CopyCause {
      * @param large one of the {@code saved} objects, which stands for the bulk of them
      */
     static String remedy(List<SavedContents<?, ?>> saved, SavedContents<?, ?> large, CaptureLayouts layouts) {
+        if (CacheCodec.covers(large.object().getClass())) {
+            return "mark the field of the cache @Ephemeral if it may keep the entries of a failed call; otherwise use"
+                    + " a JDK map that the class creates with new";
+        }
         Set<ObjectPath> path = Collections.newSetFromMap(new IdentityHashMap<>());
         for (ObjectPath each = large.place(); each != null; each = each.owner()) {
             path.add(each);

@@ -4,12 +4,14 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.CopyRemedies;
+import dev.reknit.runtime.state.codecs.CacheCodec;
 import dev.reknit.runtime.state.codecs.ObjectPath;
 import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.wrappers.TrackedDelegate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -22,7 +24,7 @@ final class LargeCopies {
     private static final ClassValue<Boolean> HAS_SIZE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type))
+            return (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type) || CacheCodec.covers(type))
                     && !TrackedDelegate.class.isAssignableFrom(type);
         }
     };
@@ -42,12 +44,14 @@ final class LargeCopies {
 
     private LargeCopies() {}
 
-    /** Returns the size of a collection, or 0 for any other object. */
+    /** Returns the size of a collection or cache, or 0 for any other object. */
     static int size(Object object) {
         if (!HAS_SIZE.get(object.getClass())) {
             return 0;
+        } else if (object instanceof Collection<?> all) {
+            return all.size();
         }
-        return object instanceof Collection<?> all ? all.size() : ((Map<?, ?>) object).size();
+        return (object instanceof Map<?, ?> map ? map : Objects.requireNonNull(CacheCodec.mapOf(object))).size();
     }
 
     /**

@@ -184,7 +184,9 @@ public final class CallUses {
             ObjectPath owner = snapshot.contents().get(i).place().owner();
             boolean isInReceiver = watchesServices && (owner == null || (beginsAboveFields && owner.owner() == null));
             ThreadTraits traits = ThreadTraits.of(object.getClass());
-            hasCopiedFields |= isInReceiver && object instanceof Tracked;
+            // An unwoven subclass of a tracked class writes without barriers, like a library's class.
+            hasCopiedFields |=
+                    isInReceiver && object instanceof Tracked && ThreadTraits.hasUseBarriers(object.getClass());
             isShared = traits.isConcurrent()
                     || (traits.hasCalls() && !InstanceLock.of(object).isHeldByCurrentThread());
         }

@@ -22,6 +22,7 @@ class ServicesTest {
             "limiter: asks about Login.limiter 0 0",
             "ephemeral limiter: declined 1",
             "block: asks about Any.held",
+            "ordered write: asks about Any.held",
             "final field: asks about Any.held",
             "in a library's list: asks about Any.held",
             "in the JDK's list: asks about Any.held",
