@@ -158,7 +158,7 @@ public final class RunsCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description = "Lets RETRY or COMPLETE continue a run whose handler has called steps, which may have"
-                    + " compensated it.")
+                    + " compensated it. Lets RETRY omit a change to an argument that a replay cannot repeat.")
     private boolean force;
 
     @Option(names = "--store", paramLabel = "NAME", description = "The store, if the process has runs in several.")

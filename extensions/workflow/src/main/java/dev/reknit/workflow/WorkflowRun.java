@@ -81,7 +81,8 @@ public interface WorkflowRun {
 
     /**
      * Like {@link #retry}, and confirms that the run may continue although some of its work may have been reversed, for
-     * example by steps that a {@code catch} block has called after the failed step or child.
+     * example by steps that a {@code catch} block has called after the failed step or child. If the run is blocked
+     * because a replay cannot repeat a step's change to an argument, this method lets it continue without that change.
      */
     default void forceRetry() {
         throw new UnsupportedOperationException("forceRetry");

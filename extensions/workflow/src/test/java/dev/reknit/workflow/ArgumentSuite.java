@@ -13,6 +13,7 @@ import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.store.Hooks;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -80,6 +81,13 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
         }
     }
 
+    /** Its constructor needs the line as the step has left it. */
+    record Receipt(Line line) {
+        Receipt {
+            assertThat(line.cents).isNegative();
+        }
+    }
+
     /** Has mutable data of many kinds, and refers to some of it twice. */
     static final class Cart {
         int cents = 100;
@@ -134,6 +142,7 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
         final Map<String, Set<String>> seen = Collections.synchronizedMap(new LinkedHashMap<>());
 
         final Object gateway = new Invoice();
+        final Line stock = new Line();
         final Object log = new PrintWriter(new StringWriter());
 
         @Workflow(name = "generated")
@@ -192,6 +201,12 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
             return seen;
         }
 
+        @Workflow(name = "take")
+        void take(@Key String key) {
+            withDiscount(stock);
+            Workflows.sleep(HOUR);
+        }
+
         @Workflow
         int half(int cents) {
             return cents / 2;
@@ -234,6 +249,27 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
         @Step
         Line favoriteOf(Cart cart) {
             return cart.favorite;
+        }
+
+        @Step
+        Receipt pay(Line line) {
+            return new Receipt(withDiscount(line));
+        }
+
+        @Step
+        List<Line> firstOf(List<Line> lines) {
+            return List.of(lines.get(0));
+        }
+
+        @Step
+        Line addLine(Cart cart) {
+            cart.lines.add(new Line());
+            return cart.lines.get(cart.lines.size() - 1);
+        }
+
+        @Step
+        Set<String> checked(Set<String> tags) {
+            return tags;
         }
 
         @Step
@@ -366,6 +402,68 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
         };
         start(this::run).await(HOUR);
         assertThat(seen).hasSizeGreaterThan(1).containsOnly("[L-40]");
+    }
+
+    @Test
+    public void resultThatRefersToTheArguments_hasTheSameObjects() {
+        List<String> seen = Collections.synchronizedList(new ArrayList<>());
+        script.code = () -> {
+            Cart cart = new Cart();
+            Receipt receipt = shop.pay(cart.favorite);
+            shop.withDiscount(cart.favorite);
+            shop.addLine(cart).cents = 5;
+            cart.lines.removeAll(shop.firstOf(cart.lines));
+            seen.add(receipt.line() + " " + cart.lines);
+            Workflows.sleep(HOUR);
+            return null;
+        };
+        start(this::run);
+        redeploy();
+
+        find("script", "k").await(HOUR);
+        assertThat(seen).hasSizeGreaterThan(1).containsOnly("L-40 [L5]");
+    }
+
+    @Test
+    public void returnedImmutableSet_isACopyInTheRecordedOrder() {
+        script.code = () -> {
+            Set<String> tags = Set.of("a", "b", "c");
+            Set<String> returned = shop.checked(tags);
+            assertThat(returned).isNotSameAs(tags).containsExactlyElementsOf(tags);
+            return "done";
+        };
+        assertThat(start(this::run).await(HOUR)).isEqualTo("done");
+    }
+
+    @Test
+    public void bytesThatAStepHasRead_areSkipped() {
+        script.code = () -> {
+            ByteArrayInputStream bytes = new ByteArrayInputStream(new byte[] {1, 2, 3});
+            shop.<ByteArrayInputStream>edit(bytes, ByteArrayInputStream::read);
+            Workflows.sleep(HOUR);
+            return bytes.read();
+        };
+        assertThat(start(this::run).await(HOUR)).isEqualTo(2);
+    }
+
+    @Test
+    public void forcedRetry_omitsOnlyTheChangeThatCannotBeRestored_inEachLaterReplay() {
+        script.code = () -> {
+            Line line = new Line();
+            shop.<StringJoiner>edit(new StringJoiner(","), each -> each.add("was " + line.cents++));
+            Workflows.sleep(HOUR);
+            Workflows.sleep(HOUR);
+            return line.cents;
+        };
+        WorkflowRun run = start(this::run);
+        time.advance(HOUR);
+        run.retry();
+        time.advance(Duration.ZERO);
+        assertThat(run.state()).isEqualTo(RunState.BLOCKED);
+
+        run.forceRetry();
+
+        assertThat(run.await(HOUR.multipliedBy(2))).isEqualTo(1);
     }
 
     @Test
@@ -503,6 +601,51 @@ public abstract class ArgumentSuite extends VirtualTimeFixture {
 
         assertThat(run.await(HOUR)).isEqualTo("done");
         assertThat(shop.gateway + " " + captured).isEqualTo("103[] 7");
+    }
+
+    @Test
+    public void servicesThatHaveTheirFormerValueAgain_areNotChangedTwice() {
+        Line seats = new Line();
+        Set<String> busy = ConcurrentHashMap.newKeySet();
+        script.code = () -> {
+            shop.<Set<String>>edit(busy, each -> each.add("seat " + seats.cents--));
+            Workflows.sleep(HOUR);
+            return "done";
+        };
+        WorkflowRun run = start(this::run);
+        assertThat(seats + " " + busy).isEqualTo("L-1 [seat 0]");
+        seats.cents++;
+        busy.clear();
+
+        assertThat(run.await(HOUR)).isEqualTo("done");
+        assertThat(seats + " " + busy).isEqualTo("L0 []");
+    }
+
+    @Test
+    public void objectInAFinalFieldOfTheServedReceiver_isNotRecorded() {
+        start(() -> shop.take("k"));
+
+        assertThat(store.history(store.find("take", "k")).get(1).changes()).isEmpty();
+    }
+
+    static final class Discounts {
+        final Line line = new Line();
+
+        @Step
+        void apply(Line to) {
+            to.cents -= 20;
+        }
+    }
+
+    @Test
+    public void objectInAFinalFieldOfAReceiverThatTheBodyCreates_isChangedAgain() {
+        script.code = () -> {
+            Discounts discounts = new Discounts();
+            discounts.apply(discounts.line);
+            Workflows.sleep(HOUR);
+            return discounts.line.cents;
+        };
+        assertThat(start(this::run).await(HOUR)).isEqualTo(-20);
     }
 
     @Test

@@ -260,7 +260,7 @@ public final class StepCall implements DurableAttempts {
                         Stream.of(execution.served.receiver, operation.method.getDeclaringClass()),
                         Stream.ofNullable(self))
                 .toList();
-        return new ArgumentChanges(isUndoCall() ? new Object[0] : arguments, operation.values, receivers);
+        return new ArgumentChanges(isUndoCall() ? new Object[0] : arguments, operation.values, receivers, execution);
     }
 
     /** Changes the arguments as the step had done when it wrote a record. */
@@ -270,12 +270,16 @@ public final class StepCall implements DurableAttempts {
             return;
         }
         String failed = RunReason.CHANGES_OF + operation.stepName() + " to its arguments cannot be repeated";
+        boolean isWaived = execution.history().hasBlock(RunReason.WAIVED + RunReason.MISFIT + failed);
         String problem;
         try {
             ArgumentChanges read = changes != null ? changes : readArguments();
             changes = read;
-            problem = read.apply(recorded);
+            problem = read.apply(recorded, isWaived);
         } catch (RuntimeException unreadable) {
+            if (isWaived) {
+                return;
+            }
             throw execution.blockAsMisfit(failed, unreadable);
         }
         if (problem != null) {
@@ -660,13 +664,13 @@ public final class StepCall implements DurableAttempts {
         }
         // The result may have a set or map that changes the order of later calls.
         execution.order.noteReceived(operation.values, record, record.valueOffset());
-        Object argument = value == null ? null : returnedArgument(record);
+        Object linked = value == null ? null : resultWithArguments(record);
         execution.continueAfterStep(record, null);
-        return argument != null ? argument : value;
+        return linked != null ? linked : value;
     }
 
-    /** Returns the argument, or the part of one, that the step has returned. The body gets that instead of a copy. */
-    private @Nullable Object returnedArgument(StoredRecord record) {
+    /** Returns the result with the objects of the arguments, which the body gets instead of copies; null for none. */
+    private @Nullable Object resultWithArguments(StoredRecord record) {
         byte[] recorded = record.changes();
         try {
             return recorded.length == 0 ? null : Objects.requireNonNull(changes).returned(recorded);

@@ -6,9 +6,11 @@ import dev.reknit.workflow.internal.values.Fingerprint;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,9 @@ public final class Replay {
     /** The stored records, without those that were set aside, and those of the kinds BLOCK and RETRY. */
     private final List<StoredRecord> toReplay = new ArrayList<>();
 
+    /** The distinct reasons of the stored blocks. */
+    private final Set<String> blocks = new HashSet<>();
+
     /** The outcomes of the steps that were set aside and have not been called again, by position. */
     private final Map<Integer, StoredRecord> setAside = new TreeMap<>();
 
@@ -64,7 +69,9 @@ public final class Replay {
             highestPosition = Math.max(highestPosition, each.position());
             if (each.kind() == Kind.RETRY) {
                 setAsideFrom(each.position());
-            } else if (each.kind() != Kind.BLOCK) {
+            } else if (each.kind() == Kind.BLOCK) {
+                blocks.add(each.name());
+            } else {
                 int fromPosition = RetryRules.firstSetAside(each); // The retry of a child sets records aside too.
                 if (fromPosition > 0) {
                     setAsideFrom(fromPosition);
@@ -267,6 +274,11 @@ public final class Replay {
             }
         }
         return null;
+    }
+
+    /** Returns whether the reason of any stored block has a prefix. */
+    public boolean hasBlock(String prefix) {
+        return blocks.stream().anyMatch(each -> each.startsWith(prefix));
     }
 
     /** Returns the number of stored records after the latest block whose reason has a prefix; all if there is none. */

@@ -267,6 +267,10 @@ public final class Operations implements WorkflowsMXBean {
         if (!risk.isEmpty()) {
             throw refusal(run, risk + ". Abandon the run, or confirm with --force or forceRetry.");
         }
+        if (force && run.state() == RunState.BLOCKED && RunReason.of(run).lacksChanges()) {
+            waiveChanges(run);
+            return;
+        }
         // A failed run loses its end and its final failure, so that the replay executes that step again. Any other run
         // keeps its history. The stored reason shows the next execution that an operator has asked for the retry.
         int keptRecords = switch (run.shownState()) {
@@ -282,6 +286,21 @@ public final class Operations implements WorkflowsMXBean {
                 store.now(),
                 forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY,
                 keptRecords);
+    }
+
+    /** Resumes a run, and records that its replays omit the changes of a step that they cannot repeat. */
+    private void waiveChanges(StoredRun run) {
+        List<StoredRecord> history = store.index().records(run);
+        StoredRecord block = history.get(history.size() - 1);
+        String name = RunReason.WAIVED + run.reason();
+        long now = store.now();
+        store.together(() -> {
+            resetOrRefuse(run, RunState.WAITING, now, RunReason.RETRY, RetryRules.ALL_RECORDS);
+            store.append(
+                    run,
+                    new StoredRecord(
+                            history.size(), 0, StoredRecord.Kind.BLOCK, name, now, block.attempt(), "", new byte[0]));
+        });
     }
 
     /** Returns the history of a failed run, or throws if not even a forced retry resumes that run. */

@@ -75,6 +75,13 @@ public record Remedies(String name, String key, RunReason reason, List<StoredRec
                     ? List.of(discard, retry(null))
                     : List.of(retry(null), discard);
         }
+        if (reason.lacksChanges()) {
+            return List.of(
+                    remedy("Fix the argument's class or the body, then replay the run, which repeats no step", "retry"),
+                    remedy(
+                            "If the body does not use the argument after the step, continue without that change",
+                            "retry --force"));
+        }
         BlockedStep call = history.isEmpty() ? null : BlockedStep.of(reason, history);
         if (call == null) {
             return List.of(retry(null));
@@ -113,9 +120,6 @@ public record Remedies(String name, String key, RunReason reason, List<StoredRec
         String effect;
         if (child != null) {
             effect = "Fix the cause, then resume the run and its child, unless that was compensated or has expired";
-        } else if (reason.lacksChanges()) {
-            effect = "Fix the argument's class or the body, then replay the run, which repeats no step. If the argument"
-                    + " itself cannot be restored, no code can replay the run: finish it by hand, and abandon it";
         } else if (reason.isReplayedAutomatically()) {
             effect = "Fix the code or the cause, then replay the run now instead of later, which repeats no step";
         } else {

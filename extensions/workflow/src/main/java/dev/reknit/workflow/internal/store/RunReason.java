@@ -69,6 +69,9 @@ public record RunReason(String text) {
     /** Precedes the name of a step whose changes to its arguments a replay cannot repeat. */
     public static final String CHANGES_OF = "the changes of ";
 
+    /** Precedes such a reason in the record by which an operator lets each replay go on without those changes. */
+    public static final String WAIVED = "waived by a forced retry: ";
+
     /** Begins and ends a mark. */
     public static final String MARK_DELIMITER = "\u001f";
 

@@ -21,21 +21,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the changes that a step makes to its arguments, and repeats them in a replay. They are made in the same
- * objects, so the references of the body stay valid.
+ * objects, so the references of the body stay valid. So do those of the result, which is decoded after the changes.
  *
- * <p>The encoding is an array of four or five values:
+ * <p>The encoding is an array of four or six values:
  *
  * <ol>
  *   <li>{@link ArgumentParts#fields}, by which a replay recognizes that a class has only lost fields.
  *   <li>Five numbers for each changed cell: its label, its hash, whether it is captured, and how many of its first and
  *       of its last elements are unchanged.
  *   <li>The number in the contents and the label of each object that existed before the step.
- *   <li>The contents, which have the other elements of each cell; or a string, the reason why they cannot be saved.
- *   <li>The label of the step's result, if that is an argument or a part of one.
+ *   <li>The contents, which have the other elements of each cell, and then the {@link #attached} objects; or a string,
+ *       the reason why they cannot be saved.
+ *   <li>If the step's result shares data with its arguments, the number in the result and the label of each such
+ *       object. The n-th attached object has the label -n.
+ *   <li>The result without those objects.
  * </ol>
  *
  * <p>A deterministic body has each cell in its former state again. If a cell is missing or differs, the run is blocked,
- * except for a captured one: that may belong to a service, which must not be put back.
+ * except for a captured one: that may belong to a service, which must not be put back. Nor is a cell
+ * written whose object has {@linkplain ChangedObjects outlived} an execution.
  */
 public final class ArgumentChanges {
     private static final byte[] NONE = {};
@@ -45,18 +49,28 @@ public final class ArgumentChanges {
     private static final int MAX_UNSAVED_CELLS = 1000;
 
     private final ArgumentParts parts;
+    private final Object execution;
 
-    /** Reads the arguments before their step runs or is replayed. {@code receivers} are objects or classes. */
-    public ArgumentChanges(@Nullable Object[] arguments, Values values, List<Object> receivers) {
+    /** The new objects that the step has both put into its arguments and returned. */
+    private List<Object> attached = List.of();
+
+    /**
+     * Reads the arguments before their step runs or is replayed.
+     *
+     * @param receivers objects or classes; that of the workflow comes first
+     */
+    public ArgumentChanges(@Nullable Object[] arguments, Values values, List<Object> receivers, Object execution) {
         parts = new ArgumentParts(arguments, values, receivers);
+        this.execution = execution;
     }
 
-    /** Encodes the changes so far, and the place of a result among the arguments; empty if there is neither. */
+    /** Encodes the changes so far, and the references of a result to the arguments; empty if there is neither. */
     public byte[] encode(@Nullable Object result) {
-        Long returned = labelOfResult(result);
         LongStream.Builder changed = LongStream.builder();
         List<@Nullable Object[]> contents = new ArrayList<>();
+        List<@Nullable Object[]> ofData = new ArrayList<>();
         changedCells().forEach(each -> {
+            boolean unused = ChangedObjects.claim(each.cell.holder().object(), execution);
             @Nullable Object[] before = each.cell.before();
             int common = each.cell.hasFixedOrder() ? Math.min(before.length, each.now.length) : 0;
             int first = 0;
@@ -71,48 +85,93 @@ public final class ArgumentChanges {
             changed.add(each.cell.label()).add(each.cell.hash().get());
             changed.add(each.cell.holder().isCaptured() ? 1 : 0).add(first).add(last);
             contents.add(Arrays.copyOfRange(each.now, first, each.now.length - last, Object[].class));
+            if (!each.cell.holder().isCaptured()) {
+                ofData.add(contents.get(contents.size() - 1));
+            }
         });
-        if (contents.isEmpty() && returned == null) {
+        List<Object> returned = encodeResult(result, ofData);
+        if (contents.isEmpty() && returned.isEmpty()) {
             return NONE;
         }
+        contents.add(attached.toArray());
         int[] fields = parts.fields.stream().mapToInt(Integer::intValue).toArray();
         long[] cells = changed.build().toArray();
-        LongStream.Builder existing = LongStream.builder();
+        List<Object> stored = new ArrayList<>(List.of(fields, cells));
         try {
-            byte[] encoded = parts.encoding().encodeBeside(contents.toArray(), (object, number) -> {
-                Long label = parts.labels.get(object);
-                if (label != null) {
-                    existing.add(number).add(label);
-                }
-                return label != null;
-            });
-            return pack(returned, fields, cells, existing.build().toArray(), encoded);
+            stored.addAll(encodeWithout(parts.labels, contents.toArray()));
         } catch (RuntimeException unsaveable) {
             // Only a replay needs the contents, so the run goes on until then.
-            long[] some = Arrays.copyOf(cells, Math.min(cells.length, MAX_UNSAVED_CELLS * NUMBERS_PER_CELL));
-            return pack(returned, fields, some, new long[0], Values.problemOfResult(unsaveable));
+            stored.set(1, Arrays.copyOf(cells, Math.min(cells.length, MAX_UNSAVED_CELLS * NUMBERS_PER_CELL)));
+            stored.addAll(List.of(new long[0], Values.problemOfResult(unsaveable)));
         }
+        stored.addAll(returned);
+        return Values.pack(stored.toArray());
     }
 
-    private static byte[] pack(@Nullable Long returned, Object... values) {
-        return Values.PLAIN.encode(
-                Stream.concat(Stream.of(values), Stream.ofNullable(returned)).toArray());
+    /** Returns the numbers and labels of the omitted objects, and the encoding of all others. */
+    private List<Object> encodeWithout(Map<Object, Long> labels, Object[] values) {
+        LongStream.Builder omitted = LongStream.builder();
+        byte[] encoded = parts.encoding().encodeBeside(values, (object, number) -> {
+            Long label = labels.get(object);
+            if (label != null) {
+                omitted.add(number).add(label);
+            }
+            return label != null;
+        });
+        return List.of(omitted.build().toArray(), encoded);
     }
 
-    /** Returns null unless a result is data of the arguments that a replay can find. */
-    private @Nullable Long labelOfResult(@Nullable Object result) {
-        Long label = parts.labels.get(result);
-        boolean isData = label != null
-                && parts.cells.stream()
-                        .map(Cell::holder)
-                        .anyMatch(each -> each.object() == result && !each.isCaptured());
-        return isData && Collections.frequency(parts.labels.values(), label) == 1 ? label : null;
+    /**
+     * Encodes a result without the objects that it shares with the arguments; empty if there are none. Java records and
+     * immutable collections are copied, so a returned {@code Set.of} has its recorded order.
+     *
+     * @param added the values that the step has put into its arguments
+     */
+    private List<Object> encodeResult(@Nullable Object result, List<@Nullable Object[]> added) {
+        attached = List.of();
+        if (result == null || parts.cells.isEmpty() || Serializers.isInline(result)) {
+            return List.of();
+        }
+        Set<Object> ofResult = objectsIn(new Object[] {result}, Map.of());
+        ofResult.removeIf(each -> each instanceof Record || TableOrder.isJdkImmutable(each));
+        Map<Object, Long> shared = new IdentityHashMap<>(4);
+        for (Cell each : parts.cells) {
+            if (!each.holder().isCaptured() && ofResult.contains(each.holder().object())) {
+                shared.put(each.holder().object(), each.holder().label());
+            }
+        }
+        if (!shared.isEmpty()) {
+            Map<Long, Optional<Object>> byLabel = objectsByLabel();
+            shared.values()
+                    .removeIf(each -> Objects.requireNonNull(byLabel.get(each)).isEmpty());
+        }
+        if (!added.isEmpty()) {
+            attached = objectsIn(added.toArray(), parts.labels).stream()
+                    .filter(ofResult::contains)
+                    .toList();
+        }
+        for (int i = 0; i < attached.size(); i++) {
+            shared.put(attached.get(i), -1L - i);
+        }
+        return shared.isEmpty() ? List.of() : encodeWithout(shared, new Object[] {result});
     }
 
-    /** Returns the object of the arguments that a step has returned; null if the result was another one. */
+    /** Returns the objects that an encoding of some values would have, if it omitted the given ones. */
+    private Set<Object> objectsIn(Object[] values, Map<Object, Long> omitted) {
+        Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>());
+        try {
+            byte[] unused = parts.encoding()
+                    .encodeBeside(values, (object, number) -> omitted.containsKey(object) || !found.add(object));
+        } catch (RuntimeException unsaveable) {
+            // The encoding that is stored reports that.
+        }
+        return found;
+    }
+
+    /** Returns a result that refers to the objects of the arguments; null if the step's result has none of them. */
     public @Nullable Object returned(byte[] recorded) {
         Object[] stored = Values.PLAIN.decodeArray(recorded, 0);
-        return stored.length > 4 ? existing(new long[] {0, (Long) stored[4]}).get(0) : null;
+        return stored.length > 4 ? decode((long[]) stored[4], (byte[]) stored[5])[0] : null;
     }
 
     @SuppressWarnings("ArrayRecordComponent") // It is never compared.
@@ -153,8 +212,12 @@ public final class ArgumentChanges {
         return one == other || (one != null && Serializers.isInline(one) && one.equals(other));
     }
 
-    /** Repeats recorded changes. Returns why that is impossible; null if they were made. */
-    public @Nullable String apply(byte[] recorded) {
+    /**
+     * Repeats recorded changes. Returns why that is impossible; null if they were made.
+     *
+     * @param toleratesLoss whether to omit the changes that cannot be repeated, and make the others
+     */
+    public @Nullable String apply(byte[] recorded, boolean toleratesLoss) {
         Object[] stored = Values.PLAIN.decodeArray(recorded, 0);
         Set<Integer> fields =
                 new HashSet<>(IntStream.of((int[]) stored[0]).boxed().toList());
@@ -168,8 +231,11 @@ public final class ArgumentChanges {
         List<Change> changes = new ArrayList<>();
         for (int at = 0; at < cells.length; at += NUMBERS_PER_CELL) {
             Cell cell = byLabel.getOrDefault(cells[at], Optional.empty()).orElse(null);
+            if (toleratesLoss && (cell == null || cell.write() == null || stored[3] instanceof String)) {
+                continue;
+            }
             if (cell == null || cell.hash().get() != cells[at + 1]) {
-                if (cells[at + 2] == 1 || (hasOnlyLostFields && !byLabel.containsKey(cells[at]))) {
+                if (toleratesLoss || cells[at + 2] == 1 || (hasOnlyLostFields && !byLabel.containsKey(cells[at]))) {
                     continue;
                 }
                 return (cell == null ? "a changed object or field is missing" : describe(cell) + " had another value")
@@ -183,22 +249,34 @@ public final class ArgumentChanges {
                 return describe(cell) + " was changed, and cannot be saved: " + problem
                         + ". Return the new value from the step, or mark the class of a service @Ephemeral";
             }
-            contents = contents != null
-                    ? contents
-                    : parts.encoding().decodeBeside((byte[]) stored[3], existing((long[]) stored[2]));
+            if (contents == null) {
+                contents = decode((long[]) stored[2], (byte[]) stored[3]);
+                attached = List.of((Object[]) contents[contents.length - 1]);
+            }
             List<@Nullable Object> now = new ArrayList<>(Arrays.asList(cell.before()));
             now.subList((int) cells[at + 3], now.size() - (int) cells[at + 4]).clear();
             now.addAll((int) cells[at + 3], Arrays.asList((Object[]) contents[at / NUMBERS_PER_CELL]));
             changes.add(new Change(cell, now.toArray()));
         }
+        changes.removeIf(each -> !ChangedObjects.claim(each.cell.holder().object(), execution));
         write(changes);
         return null;
     }
 
-    private Map<Integer, Object> existing(long[] numbersAndLabels) {
+    /** Maps a label to nothing if it occurs twice. */
+    private Map<Long, Optional<Object>> objectsByLabel() {
         Map<Long, Optional<Object>> byLabel = new HashMap<>();
         parts.labels.forEach(
                 (each, label) -> byLabel.merge(label, Optional.of(each), (one, other) -> Optional.empty()));
+        return byLabel;
+    }
+
+    /** Reverses {@link #encodeWithout}. */
+    private Object[] decode(long[] numbersAndLabels, byte[] encoded) {
+        Map<Long, Optional<Object>> byLabel = objectsByLabel();
+        for (int i = 0; i < attached.size(); i++) {
+            byLabel.put(-1L - i, Optional.of(attached.get(i)));
+        }
         Map<Integer, Object> existing = new HashMap<>();
         for (int i = 0; i < numbersAndLabels.length; i += 2) {
             existing.put(
@@ -206,7 +284,7 @@ public final class ArgumentChanges {
                     byLabel.getOrDefault(numbersAndLabels[i + 1], Optional.empty())
                             .orElseThrow(() -> new IllegalStateException("an object of the arguments is missing")));
         }
-        return existing;
+        return parts.encoding().decodeBeside(encoded, existing);
     }
 
     /** Writes fields and inner cells first, since a table needs its keys. A view follows its source, or fails. */

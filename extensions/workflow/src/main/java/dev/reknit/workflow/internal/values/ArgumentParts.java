@@ -13,6 +13,7 @@ import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.codecs.JdkCodecs;
 import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.StringWriter;
 import java.lang.reflect.Field;
@@ -41,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * its path from the arguments, by which a replay in another process finds it. A path consists of field names, indexes,
  * and the keys of hash tables, so it does not depend on the order of such a table.
  *
- * <p>Services are not followed: beans, ephemeral and durable objects, the step's receivers, and the unwoven objects in
- * their fields.
+ * <p>Services are not followed: beans, ephemeral and durable objects, the receivers, the unwoven objects in their
+ * fields, and any object in a constant or in a final field of the workflow's receiver.
  */
 final class ArgumentParts {
     private static final Object[] NONE = {};
@@ -71,7 +72,7 @@ final class ArgumentParts {
     private final Values values;
     private final List<Object> receivers;
     private final List<Part> found = new ArrayList<>();
-    private @Nullable Map<Object, Object> services;
+    private @Nullable Map<Object, Boolean> services;
 
     /** An object that is <em>captured</em> if its path leads through a lambda or an anonymous class. */
     record Part(Object object, long label, boolean isCaptured) {}
@@ -131,7 +132,9 @@ final class ArgumentParts {
         Object object = part.object;
         Class<?> type = object.getClass();
         boolean isContainer = object instanceof Collection<?> || object instanceof Map<?, ?>;
-        if (SaveableSerializer.isInjected(object) || type.isAnnotationPresent(Checkpointed.class)) {
+        if (SaveableSerializer.isInjected(object)
+                || type.isAnnotationPresent(Checkpointed.class)
+                || services().getOrDefault(object, false)) {
             return;
         }
         if (hasFields(object, isContainer)) {
@@ -170,6 +173,8 @@ final class ArgumentParts {
             reach(optional.orElse(null), Fingerprint.mix(part.label, 0), part.isCaptured);
         } else if (object instanceof StringWriter writer) {
             reach(writer.getBuffer(), Fingerprint.mix(part.label, 0), part.isCaptured);
+        } else if (type == ByteArrayInputStream.class) {
+            examinePosition(part, (ByteArrayInputStream) object);
         } else if (type == ByteArrayOutputStream.class) {
             examineBytes(part, (ByteArrayOutputStream) object);
         } else if (object instanceof Formatter formatter) {
@@ -197,29 +202,40 @@ final class ArgumentParts {
             return true;
         }
         return object instanceof Saveable
-                ? receivers.stream().noneMatch(each -> each == object)
-                : !isContainer
+                || (!isContainer
                         && CapturableTypes.hasLibraryState(type)
-                        && !services().containsKey(object);
+                        && !services().containsKey(object));
     }
 
-    private Map<Object, Object> services() {
+    /**
+     * Returns the receivers and the objects in their fields, and whether each is certain to be no data of the body. The
+     * body may have created the receiver of a step, and have given it data.
+     */
+    private Map<Object, Boolean> services() {
         if (services == null) {
             services = new IdentityHashMap<>();
             for (Object receiver : receivers) {
-                services.put(receiver, receiver);
-                for (Class<?> level :
-                        FieldsSerializer.levels(receiver instanceof Class<?> type ? type : receiver.getClass())) {
-                    for (Field each : level.getDeclaredFields()) {
-                        if ((Modifier.isStatic(each.getModifiers()) || level.isInstance(receiver))
-                                && each.trySetAccessible()) {
-                            services.put(Instances.get(each, receiver), receiver);
-                        }
-                    }
+                services.put(receiver, true);
+                try {
+                    addFields(receiver, /* isServed= */ receiver == receivers.get(0), services);
+                } catch (LinkageError absentLibrary) {
+                    // The fields of the class cannot be listed.
                 }
             }
         }
         return services;
+    }
+
+    private static void addFields(Object receiver, boolean isServed, Map<Object, Boolean> services) {
+        for (Class<?> level : FieldsSerializer.levels(receiver instanceof Class<?> type ? type : receiver.getClass())) {
+            for (Field each : level.getDeclaredFields()) {
+                boolean isStatic = Modifier.isStatic(each.getModifiers());
+                if ((isStatic || level.isInstance(receiver)) && each.trySetAccessible()) {
+                    boolean predatesBody = (isStatic || isServed) && Modifier.isFinal(each.getModifiers());
+                    services.merge(Instances.get(each, receiver), predatesBody, Boolean::logicalOr);
+                }
+            }
+        }
     }
 
     private void examineFields(Part part) {
@@ -288,6 +304,16 @@ final class ArgumentParts {
     /** Adds a cell that cannot be written, and always counts as changed. */
     private void assumeChanged(Part part) {
         cells.add(new Cell(part, part.label, null, () -> one(true), null, NONE, () -> 0L, true));
+    }
+
+    /** The cell has the number of remaining bytes. Only an advance can be repeated, since the mark cannot be read. */
+    private void examinePosition(Part part, ByteArrayInputStream stream) {
+        add(part, null, () -> one(stream.available()), all -> {
+            int advance = stream.available() - (Integer) Objects.requireNonNull(all[0]);
+            if (stream.skip(advance) != advance) {
+                throw new IllegalStateException("a ByteArrayInputStream cannot be moved back");
+            }
+        });
     }
 
     private void examineBytes(Part part, ByteArrayOutputStream stream) {

@@ -44,6 +44,12 @@ public record Fingerprint(long value, int classes, int fields) {
     public static final int BYTES = StoredRecord.FINGERPRINT_BYTES;
 
     private static final int MAX_DEPTH = 32;
+
+    /** The hash of each unsigned byte value, which spares an array a string for each element. */
+    private static final long[] OF_BYTE = IntStream.range(0, 1 << Byte.SIZE)
+            .mapToLong(i -> hashText(Byte.toString((byte) i)))
+            .toArray();
+
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
@@ -104,7 +110,11 @@ public record Fingerprint(long value, int classes, int fields) {
     }
 
     static long hashText(String text) {
-        return text.chars().asLongStream().reduce(1, Fingerprint::mix);
+        long hash = 1;
+        for (int i = 0; i < text.length(); i++) {
+            hash = mix(hash, text.charAt(i));
+        }
+        return hash;
     }
 
     /** One traversal of the arguments, which hashes their contents and notes their classes. */
@@ -116,7 +126,10 @@ public record Fingerprint(long value, int classes, int fields) {
          * The hashes of visited objects, kept for each depth, so that the hash of a cycle does not depend on where the
          * cycle was entered first.
          */
-        private final Map<Object, long[]> known = new IdentityHashMap<>();
+        private final Map<Object, AtDepth> known = new IdentityHashMap<>();
+
+        private record AtDepth(
+                int depth, long hash, @Nullable AtDepth next) {}
 
         /** Hashes an object whose parts this traversal does not read, such as a service. */
         private final ToLongFunction<Object> hashOfOpaque;
@@ -137,11 +150,14 @@ public record Fingerprint(long value, int classes, int fields) {
             } else if (isHashedAsString(value)) {
                 return hashText(value.toString());
             }
-            long[] hashes = known.computeIfAbsent(value, any -> new long[MAX_DEPTH]);
-            if (hashes[depth] == 0) {
-                hashes[depth] = mix(2, ofParts(value, depth + 1));
+            for (AtDepth each = known.get(value); each != null; each = each.next) {
+                if (each.depth == depth) {
+                    return each.hash;
+                }
             }
-            return hashes[depth];
+            long hash = mix(2, ofParts(value, depth + 1));
+            known.put(value, new AtDepth(depth, hash, known.get(value)));
+            return hash;
         }
 
         /** Returns whether a value is one of the JDK's simple values, which are hashed by their strings. */
@@ -184,6 +200,10 @@ public record Fingerprint(long value, int classes, int fields) {
                 return all instanceof List<?> || all instanceof Deque<?>
                         ? hashes.reduce(1, Fingerprint::mix)
                         : hashes.sum();
+            } else if (value instanceof byte[] bytes && depth < MAX_DEPTH) {
+                return IntStream.range(0, bytes.length)
+                        .mapToLong(i -> OF_BYTE[Byte.toUnsignedInt(bytes[i])])
+                        .reduce(1, Fingerprint::mix);
             } else if (type.isArray()) {
                 return IntStream.range(0, Array.getLength(value))
                         .mapToLong(i -> hash(Array.get(value, i), depth))

@@ -2,7 +2,6 @@ package dev.reknit.workflow.internal.values;
 
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.codecs.TypeRules;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.CharArrayWriter;
 import java.io.IOException;
@@ -106,8 +105,6 @@ final class HiddenState {
     static @Nullable Supplier<String> textOf(Object object) {
         if (object instanceof Checksum checksum) {
             return () -> Long.toString(checksum.getValue());
-        } else if (object instanceof ByteArrayInputStream bytes) {
-            return () -> Integer.toString(bytes.available());
         } else if (object instanceof IntSummaryStatistics statistics) {
             return () -> Long.toString(statistics.getCount());
         } else if (object instanceof LongSummaryStatistics statistics) {

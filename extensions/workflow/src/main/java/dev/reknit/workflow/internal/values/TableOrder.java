@@ -134,9 +134,9 @@ final class TableOrder implements UnaryOperator<Object> {
         return table instanceof LinkedHashMap<?, ?> || table instanceof LinkedHashSet<?>;
     }
 
-    /** Returns whether a set or map is one of {@code Set.of} or {@code Map.of}. */
-    private static boolean isJdkImmutable(Object table) {
-        return table.getClass().getEnclosingClass() == Set.of().getClass().getEnclosingClass();
+    /** Returns whether an object is a result of {@code Set.of}, {@code Map.of} or {@code List.of}. */
+    static boolean isJdkImmutable(Object object) {
+        return object.getClass().getEnclosingClass() == Set.of().getClass().getEnclosingClass();
     }
 
     /** Returns whether the order may differ between processes. The listed types of key have fixed hash codes. */

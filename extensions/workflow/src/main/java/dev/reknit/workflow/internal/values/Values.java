@@ -143,14 +143,23 @@ public final class Values {
         return (Object[]) Objects.requireNonNull(decode(bytes, 0, threadKeepsOrder.getAsBoolean(), existing));
     }
 
+    /** Encodes an array of encodings and numbers. Each encoding has been within the size limit, so the whole has none. */
+    static byte[] pack(Object[] parts) {
+        return PLAIN.write(parts, NONE_EXISTS, UnaryOperator.identity(), Integer.MAX_VALUE);
+    }
+
     private byte[] write(Object value, CallEncoding.Known existing, UnaryOperator<Object> substitute) {
+        return write(value, existing, substitute, MAX_BYTES);
+    }
+
+    private byte[] write(Object value, CallEncoding.Known existing, UnaryOperator<Object> substitute, int maxBytes) {
         ClassTable classes = new ClassTable();
         classes.allow(types);
         CallEncoding encoding = new CallEncoding(classes);
         encoding.begin().putReference(value);
         int length = encoding.end(existing, substitute);
-        if (length > MAX_BYTES) {
-            throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + MAX_BYTES
+        if (length > maxBytes) {
+            throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + maxBytes
                     + "; store it elsewhere, and use its key");
         }
         byte[] described = classes.describe(/* from= */ 0);
