@@ -24,6 +24,8 @@ import java.lang.annotation.Target;
  * On a type, that holds for all its methods, except private ones and {@code equals}, {@code hashCode} and
  * {@code toString}.
  *
+ * <p>Only a method that is declared idempotent gets a buffer rewound that a failed attempt has moved.
+ *
  * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not. {@code @Resilient},
  * pools and {@code HttpFailures} read the HTTP method from a request among the arguments, or from the annotation of a
  * client interface. The build rejects a repeated HTTP call that has neither. The annotation goes in the same places as

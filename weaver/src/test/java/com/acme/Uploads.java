@@ -6,6 +6,7 @@ import dev.reknit.FailedCall;
 import dev.reknit.Fallback;
 import dev.reknit.FallbackHandler;
 import dev.reknit.Hedge;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import java.io.IOException;
@@ -118,12 +119,14 @@ public class Uploads {
     }
 
     @Retry(jitter = 0)
+    @Idempotent
     public String buffer(long before, ByteBuffer data) throws IOException {
         connect();
         return upload(StandardCharsets.UTF_8.decode(data).toString());
     }
 
     @Retry(jitter = 0)
+    @Idempotent
     public CompletionStage<String> stagedBuffer(ByteBuffer data) {
         String text = StandardCharsets.UTF_8.decode(data).toString();
         return CompletableFuture.supplyAsync(() -> {

@@ -150,7 +150,7 @@ final class AttemptRunner {
     String rewind() {
         // If an earlier attempt has begun, the arguments were rewound before the latest one.
         Inputs used = run.wasNotStarted() ? null : inputs();
-        return used == null ? null : used.rewind();
+        return used == null ? null : used.rewind(run.classification().isDeclaredIdempotent());
     }
 
     /** See {@link Run#attempt}. */

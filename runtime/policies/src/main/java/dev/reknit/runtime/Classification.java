@@ -566,8 +566,9 @@ public final class Classification {
             return Idempotency.IDEMPOTENT;
         }
         try {
-            Idempotency ofCall =
-                    readsHttp ? RequestMethods.ofCall(method, Arrays.asList(arguments)) : Idempotency.IDEMPOTENT;
+            Idempotency ofCall = readsHttp
+                    ? RequestMethods.ofCall(method, Arrays.asList(arguments))
+                    : HttpOutcomes.idempotency(arguments);
             return ofCall.and(idempotencyShownBy(outcome));
         } catch (RuntimeException broken) {
             reportBroken(broken);

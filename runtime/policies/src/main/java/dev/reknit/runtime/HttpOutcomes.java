@@ -42,6 +42,17 @@ final class HttpOutcomes implements Classifier {
         return showsRequest ? Lazy.FAILURES : new HttpOutcomes();
     }
 
+    /** Returns the idempotency of the requests in parameters whose declared types show none, such as Object. */
+    static Idempotency idempotency(@Nullable Object[] arguments) {
+        Idempotency found = Idempotency.IDEMPOTENT;
+        for (Object each : arguments) {
+            if (each != null && showsMethod(each.getClass())) {
+                found = found.and(HttpMessages.idempotency(each));
+            }
+        }
+        return found;
+    }
+
     private static boolean showsMethod(Class<?> type) {
         return HttpTypes.INSTANCE.get(type) && HttpMessages.showsMethod(type);
     }

@@ -196,6 +196,7 @@ class PendingCallTest {
 
     @Retry(jitter = 0)
     @Bulkhead
+    @Idempotent
     CompletableFuture<String> upload(ByteBuffer data, List<Byte> received) {
         received.add(data.get());
         return send();

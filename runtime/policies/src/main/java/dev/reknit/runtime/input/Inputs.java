@@ -101,10 +101,16 @@ public final class Inputs {
     /**
      * Rewinds all inputs for the next attempt.
      *
+     * @param startsOver whether that attempt is known to need the whole of a buffer. Otherwise it may as well continue
+     *     at the position, as a loop over {@code hasRemaining} does, so a buffer that has moved rules it out
      * @return null on success; otherwise the reason
      */
-    public @Nullable String rewind() {
+    public @Nullable String rewind(boolean startsOver) {
         for (int i = 0; i < parameters.length; i++) {
+            if (!startsOver && positions[i] instanceof Position.InBuffer buffer && buffer.hasMoved()) {
+                return "argument " + (i + 1) + " is a buffer whose position or limit has changed; declare the method"
+                        + " @Idempotent to have it rewound";
+            }
             if (isConsumed(i) && (abandoned || !rewind(i))) {
                 return "argument " + (i + 1) + " can be used once only, and "
                         + (abandoned ? "an abandoned attempt may still use it" : "cannot be rewound");

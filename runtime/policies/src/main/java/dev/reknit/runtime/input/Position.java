@@ -36,7 +36,7 @@ interface Position {
         }
         SeekableByteChannel channel = channelOf(argument);
         if (channel != null) {
-            return channel.position();
+            return Thread.currentThread().isInterrupted() ? -1 : channel.position(); // That call would close it.
         }
         if (argument instanceof RandomAccessFile file) {
             return file.getFilePointer();
@@ -52,7 +52,7 @@ interface Position {
     static long sizeOf(Object argument) throws IOException {
         SeekableByteChannel channel = channelOf(argument);
         if (channel != null) {
-            return channel.size();
+            return Thread.currentThread().isInterrupted() ? -1 : channel.size();
         }
         return argument instanceof RandomAccessFile file ? file.length() : 0;
     }
@@ -86,6 +86,10 @@ interface Position {
 
     /** The position and limit of a buffer. */
     record InBuffer(Buffer buffer, int position, int limit) implements Position {
+        boolean hasMoved() {
+            return buffer.position() != position || buffer.limit() != limit;
+        }
+
         @Override
         public boolean restore() {
             buffer.limit(limit).position(position);

@@ -15,14 +15,18 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.nio.Buffer;
 import java.nio.channels.ReadableByteChannel;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +86,9 @@ public final class ReadOnce {
     }
 
     /**
-     * The fields of a class that may lead to an input: the components of a record, and otherwise those that are
-     * declared as an input stream, a reader or a channel. Any other field may lead to a connection or a service.
+     * The fields of a class that may lead to an input: the components of a record that are no primitives or strings,
+     * and otherwise those that are declared as an input stream, a reader or a channel. Any other field may lead to a
+     * connection or a service.
      */
     private static final class Fields extends ClassValue<List<Field>> {
         static final Fields OF = new Fields();
@@ -97,7 +102,9 @@ public final class ReadOnce {
             try {
                 for (Field each : type.getDeclaredFields()) {
                     if (!Modifier.isStatic(each.getModifiers())
-                            && (type.isRecord() || isAny(each.getType(), INPUTS))
+                            && (type.isRecord()
+                                    ? !each.getType().isPrimitive() && each.getType() != String.class
+                                    : isAny(each.getType(), INPUTS))
                             && each.trySetAccessible()) {
                         found.add(each);
                     }
@@ -108,18 +115,14 @@ public final class ReadOnce {
             return found;
         }
 
-        @Nullable
-        Object[] read(Object owner) {
-            List<Field> fields = get(owner.getClass());
-            @Nullable Object[] values = new Object[fields.size()];
+        void forEach(Object owner, Consumer<@Nullable Object> action) {
             try {
-                for (int i = 0; i < values.length; i++) {
-                    values[i] = fields.get(i).get(owner);
+                for (Field each : get(owner.getClass())) {
+                    action.accept(each.get(owner));
                 }
             } catch (IllegalAccessException impossible) {
                 throw new AssertionError(impossible);
             }
-            return values;
         }
     }
 
@@ -157,44 +160,64 @@ public final class ReadOnce {
      * time in proportion to the number of elements, so it is only for calls that need another attempt.
      */
     static boolean isOrContainsReadOnce(Object argument) {
-        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        List<Object> pending = new ArrayList<>(List.of(argument));
-        for (int i = 0; i < pending.size(); i++) {
-            Object next = pending.get(i);
-            boolean isHttp = HttpTypes.INSTANCE.get(next.getClass());
+        Search search = new Search();
+        search.accept(argument);
+        while (!search.isFound && !search.pending.isEmpty()) {
             try {
-                if (isReadOnce(next) || (isHttp && RequestBodies.isOneShot(next))) {
-                    return true;
-                }
-                Object content = isHttp ? RequestBodies.content(next) : null;
-                for (Object each : content != null ? new Object[] {content} : elements(next)) {
-                    if (each != null && !(each instanceof String || each instanceof Number) && seen.add(each)) {
-                        pending.add(each);
-                    }
-                }
+                search.open(search.pending.remove());
             } catch (RuntimeException unreadable) {
                 // A view of a detached collection, for example. The attempt cannot have read its elements either.
             }
         }
-        return false;
+        return search.isFound;
     }
 
     /**
      * Opens only the JDK's containers, since another collection may load its elements from a database. Of any other
-     * object it reads the {@link Fields}.
+     * object it reads the {@link Fields}. Allocates nothing for a value that has no parts to examine.
      */
-    private static @Nullable Object[] elements(Object value) {
-        if (value instanceof Object[] array) {
-            return array;
+    private static final class Search implements Consumer<@Nullable Object> {
+        private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        private final Queue<Object> pending = new ArrayDeque<>(2);
+        private boolean isFound;
+
+        @Override
+        public void accept(@Nullable Object value) {
+            if (isReadOnce(value)) {
+                isFound = true;
+            } else if (value != null && hasParts(value) && seen.add(value)) {
+                pending.add(value);
+            }
         }
-        if (value instanceof Optional<?> optional) {
-            return new Object[] {optional.orElse(null)};
+
+        private static boolean hasParts(Object value) {
+            Class<?> type = value.getClass();
+            if (value instanceof Object[] || HttpTypes.INSTANCE.get(type)) {
+                return true;
+            }
+            return type.getClassLoader() != null
+                    ? !Fields.OF.get(type).isEmpty()
+                    : value instanceof Collection<?> || value instanceof Map<?, ?> || value instanceof Optional<?>;
         }
-        if (value.getClass().getClassLoader() != null) {
-            return Fields.OF.read(value);
+
+        void open(Object value) {
+            boolean isHttp = HttpTypes.INSTANCE.get(value.getClass());
+            isFound = isHttp && RequestBodies.isOneShot(value);
+            Object content = isHttp ? RequestBodies.content(value) : null;
+            if (content != null) {
+                accept(content);
+            } else if (value instanceof Object[] array) {
+                Arrays.asList(array).forEach(this);
+            } else if (value instanceof Optional<?> optional) {
+                optional.ifPresent(this);
+            } else if (value.getClass().getClassLoader() != null) {
+                Fields.OF.forEach(value, this);
+            } else if (value instanceof Map<?, ?> map) {
+                map.values().forEach(this);
+            } else if (value instanceof Collection<?> collection) {
+                collection.forEach(this);
+            }
         }
-        Object elements = value instanceof Map<?, ?> map ? map.values() : value;
-        return elements instanceof Collection<?> collection ? collection.toArray() : new Object[0];
     }
 
     /** Returns whether a method declares a parameter that an attempt consumes. */

@@ -270,7 +270,7 @@ final class Failover {
         if (!hasUntried()) {
             return null;
         }
-        whyNoFailover = inputs == null ? null : inputs.rewind();
+        whyNoFailover = inputs == null ? null : inputs.rewind(/* startsOver= */ true);
         if (whyNoFailover == null) {
             whyNoFailover = plan.requestAttempt(tried.size());
         }

@@ -122,6 +122,17 @@ class ResilientPartsTest {
         return fail();
     }
 
+    @Resilient
+    <T> Object sendAny(T request) throws IOException {
+        return fail();
+    }
+
+    @Test
+    void requestInAGenericParameter_decidesOnRetries() {
+        assertEach(5, 5_000, () -> sendAny(request("GET")), () -> sendAny("text"));
+        assertEach(1, 5_000, () -> sendAny(request("POST")));
+    }
+
     private static HttpRequest request(String method) {
         return HttpRequest.newBuilder(URI.create("http://stock.invalid/"))
                 .method(method, HttpRequest.BodyPublishers.noBody())

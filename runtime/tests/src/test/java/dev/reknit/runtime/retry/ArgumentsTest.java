@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.RateLimit;
 import dev.reknit.Retry;
 import dev.reknit.runtime.event.Event;
@@ -13,6 +14,7 @@ import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,13 +25,17 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The events and the cost of calls whose attempts consume their arguments. */
 class ArgumentsTest {
@@ -57,6 +63,7 @@ class ArgumentsTest {
     }
 
     @Retry(jitter = 0)
+    @Idempotent
     CompletableFuture<String> mixed(
             InputStream absent, Reader text, ByteBuffer data, InputStream bytes, List<CompletableFuture<String>> sent)
             throws IOException {
@@ -116,6 +123,45 @@ class ArgumentsTest {
         assertThat(events.all()).extracting(Event::eventCode).contains(RuntimeCode.FALLBACK_WITHHELD);
     }
 
+    /** Fails before its first write, and after each. */
+    @Retry(jitter = 0)
+    void flush(ByteBuffer data, List<Byte> wire, AtomicInteger attempts) throws IOException {
+        if (attempts.getAndIncrement() > 0) {
+            wire.add(data.get());
+        }
+        throw new IOException("reset");
+    }
+
+    @Test
+    @ReknitTest
+    void undeclaredMethodHasMovedItsBuffer_sendsNoByteTwice(RecordedEvents events) {
+        List<Byte> wire = new ArrayList<>();
+
+        assertThatThrownBy(() -> flush(ByteBuffer.wrap(new byte[] {1, 2}), wire, new AtomicInteger()))
+                .hasMessage("reset");
+
+        assertThat(wire).containsExactly((byte) 1);
+        assertThat(events.only(Event.GaveUp.class).reason()).contains("argument 1", "@Idempotent");
+    }
+
+    @Retry
+    int first(InputStream bytes) throws IOException {
+        return bytes.read();
+    }
+
+    @Test
+    void interruptedCaller_fileStaysOpen(@TempDir Path folder) throws IOException {
+        try (InputStream file = new FileInputStream(
+                Files.write(folder.resolve("a"), new byte[] {7}).toFile())) {
+            Thread.currentThread().interrupt();
+            try {
+                assertThat(first(file)).isEqualTo(7);
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+        }
+    }
+
     record Part(String name, Object content) {}
 
     static class Upload {
@@ -154,6 +200,33 @@ class ArgumentsTest {
         assertThat(attemptsWith(
                         request.PUT(BodyPublishers.ofInputStream(() -> stream)).build()))
                 .isOne();
+    }
+
+    record Row(String name, int count) {}
+
+    @Fallback(fallbackMethod = "none")
+    int store(List<Row> rows, IOException failure) throws IOException {
+        throw failure;
+    }
+
+    int none(List<Row> rows, IOException failure) {
+        return 0;
+    }
+
+    @Test
+    void failedCall_allocatesNothingForEachElementOfPlainData() throws Exception {
+        List<Row> rows =
+                IntStream.range(0, CALLS).mapToObj(i -> new Row("a", i)).toList();
+        IOException failure = new IOException("reset");
+        FutureTask<Long> bytes = new FutureTask<>(() -> {
+            var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+            store(rows, failure);
+            long before = threads.getCurrentThreadAllocatedBytes();
+            store(rows, failure);
+            return threads.getCurrentThreadAllocatedBytes() - before;
+        });
+        new Thread(bytes).start();
+        assertThat(bytes.get()).isLessThan(8L * CALLS);
     }
 
     @Test
