@@ -7,6 +7,7 @@ import dev.reknit.Fallback;
 import dev.reknit.Key;
 import dev.reknit.Locked;
 import dev.reknit.RateLimit;
+import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import java.time.temporal.ChronoUnit;
@@ -94,6 +95,28 @@ public final class Doubtful {
         public Stream<String> other() {
             calls++;
             return Stream.empty();
+        }
+    }
+
+    /** The source of its instances was renamed. */
+    public static class FaultyPool extends Counting {
+        @Redundant(from = "former")
+        private Runnable pool;
+
+        public void direct() {
+            calls++;
+            pool.run();
+        }
+
+        @Retry
+        public void retried() {
+            calls++;
+            pool.run();
+        }
+
+        @Retry
+        public void other() {
+            calls++;
         }
     }
 

@@ -71,6 +71,18 @@ class GuardedOrRefusedTest {
         assertThat(target.calls).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"direct", "retried"})
+    void invalidPool_itsUsersThrowAndTheOthersWork(String method) throws Throwable {
+        Doubtful.Counting target = make(AGENT, Doubtful.FaultyPool.class);
+
+        assertThatThrownBy(() -> call(target, method)).hasMessageContainingAll("was not called", "former");
+        assertThat(target.calls).isZero();
+
+        call(target, "other");
+        assertThat(target.calls).isEqualTo(1);
+    }
+
     @Test
     void invalidAnnotationInARunningProgram_methodKeepsWorking() throws Throwable {
         Doubtful.Counting target = make(AGENT.inRunningProgram(), Doubtful.Renamed.class);

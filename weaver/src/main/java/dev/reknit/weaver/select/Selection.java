@@ -23,6 +23,7 @@ import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
@@ -537,8 +538,29 @@ public final class Selection {
                 problems.addAll(found.all());
                 if (!found.hasErrors()) {
                     fields.add(new ClassPlan.FieldPlan(field, applied));
+                } else {
+                    refuseUsers(field, String.join("; ", errorLines(found.all())));
                 }
                 return; // A field has at most one policy.
+            }
+        }
+    }
+
+    /** Makes the methods throw that use the field of an invalid pool, since nothing fills it. */
+    private void refuseUsers(FieldModel pool, String reason) {
+        CodeUses code = new CodeUses(index);
+        CodeUses.Use field = new CodeUses.Use(/* isField= */ true, type.name(), pool.name(), pool.descriptor());
+        for (MethodModel each : type.methods()) {
+            // A class whose initializer throws would lose its other methods too.
+            if (!each.name().equals("<clinit>")
+                    && code.of(ReachedCalls.use(type, each)).contains(field)) {
+                MethodPlan planned =
+                        plan().method(each.name(), each.descriptor()).orElse(null);
+                methods.remove(planned);
+                refused.add(
+                        planned != null && promisesDurabilityOrAtomicity(planned)
+                                ? Durability.refused(type, each, reason)
+                                : ClassPlan.RefusedMethod.withoutPolicies(type, each, reason));
             }
         }
     }
