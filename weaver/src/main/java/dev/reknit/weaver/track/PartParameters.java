@@ -6,7 +6,9 @@ import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.FieldModel;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
@@ -25,24 +27,29 @@ final class PartParameters {
     }
 
     /**
-     * Returns whether the state declares a type, one of its subtypes, or one of its supertypes. A type of the JDK must
-     * match exactly. Its collections never do, since most are the input of the call, and may be large.
+     * Returns whether the state declares a type, one of its subtypes, or one of its supertypes. A type of the JDK, and
+     * one in a transient field, must match exactly. Its collections never do, since most are the input of the call, and may be large.
      */
     boolean includes(Type parameter) {
         String name = parameter.getInternalName();
         if (!RawClassFile.isPlatform(name)) {
-            return declared().anyMatch(each -> is(name, each) || is(each, name));
+            return declared().anyMatch(each -> is(name, each) || is(each, name)) || isInField(parameter, State::isNotStored);
         }
         return CapturableTypes.verdict(parameter.getClassName()).kind() == CapturableTypes.Kind.CAPTURED
                 && !is(name, "java/util/Collection")
                 && !is(name, "java/util/Map")
-                && declared()
+                && isInField(parameter, each -> State.has(each) || State.isNotStored(each));
+    }
+
+    /** Returns whether the type of a field of the state mentions a class. */
+    private boolean isInField(Type mentioned, Predicate<FieldModel> selection) {
+        return declared()
                         .flatMap(each -> index.find(each).stream())
                         .flatMap(each -> index.withSuperclasses(each).stream())
                         .flatMap(each -> each.fields().stream())
-                        .filter(State::has)
+                        .filter(selection)
                         .map(each -> (each.descriptor() + each.signature()).replace('<', ';'))
-                        .anyMatch(each -> each.contains(parameter.getDescriptor()));
+                        .anyMatch(each -> each.contains(mentioned.getDescriptor()));
     }
 
     private Stream<String> declared() {

@@ -124,7 +124,7 @@ public final class Inputs {
         return argument != null
                 && (ReadOnce.isConsumed(parameters[index])
                         || (ReadOnce.isAppendedTo(parameters[index]) && !isRolledBack(argument))
-                        || ReadOnce.isOrContainsReadOnce(argument));
+                        || ReadOnce.isOrContainsReadOnce(argument, parameters[index].getParameterizedType()));
     }
 
     /** Returns whether the rollback of a failed attempt restores the text of an argument. */

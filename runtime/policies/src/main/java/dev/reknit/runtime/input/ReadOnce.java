@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * weaver and the runtime.
  */
 public final class ReadOnce {
+    /** Ends the examination of a recursive record, whose objects are then searched. */
+    private static final int MAX_PLAIN_DEPTH = 4;
+
     /** The types of which some objects can be rewound, if their position was recorded before the first attempt. */
     private static final List<Class<?>> REWINDABLE =
             List.of(InputStream.class, Reader.class, ReadableByteChannel.class, Buffer.class, RandomAccessFile.class);
@@ -157,9 +160,13 @@ public final class ReadOnce {
 
     /**
      * Returns whether an attempt consumes an argument, the body of a request, a field, or an element at any depth. Takes
-     * time in proportion to the number of elements, so it is only for calls that need another attempt.
+     * time in proportion to the number of elements, so it is only for calls that need another attempt. The
+     * elements are skipped if their declared type rules that out.
      */
-    static boolean isOrContainsReadOnce(Object argument) {
+    static boolean isOrContainsReadOnce(Object argument, Type declared) {
+        if (argument.getClass().getClassLoader() == null && isPlain(declared, MAX_PLAIN_DEPTH)) {
+            return false;
+        }
         Search search = new Search();
         search.accept(argument);
         while (!search.isFound && !search.pending.isEmpty()) {
@@ -172,6 +179,25 @@ public final class ReadOnce {
         return search.isFound;
     }
 
+    /** Returns whether a type is a final class without inputs, or an array, collection or map of such classes. */
+    private static boolean isPlain(Type type, int depth) {
+        if (type instanceof ParameterizedType generic && generic.getRawType() instanceof Class<?> raw) {
+            return raw.getClassLoader() == null
+                    && isAny(raw, List.of(Collection.class, Map.class))
+                    && Arrays.stream(generic.getActualTypeArguments()).allMatch(each -> isPlain(each, depth));
+        } else if (!(type instanceof Class<?> named) || depth == 0) {
+            return false;
+        } else if (named.isArray()) {
+            return isPlain(named.getComponentType(), depth);
+        } else {
+            return Modifier.isFinal(named.getModifiers())
+                    && !All.TYPES.get(named)
+                    && !HttpTypes.INSTANCE.get(named)
+                    && named.getTypeParameters().length == 0
+                    && Fields.OF.get(named).stream().allMatch(each -> isPlain(each.getGenericType(), depth - 1));
+        }
+    }
+
     /**
      * Opens only the JDK's containers, since another collection may load its elements from a database. Of any other
      * object it reads the {@link Fields}. Allocates nothing for a value that has no parts to examine.
@@ -181,11 +207,18 @@ public final class ReadOnce {
         private final Queue<Object> pending = new ArrayDeque<>(2);
         private boolean isFound;
 
+        /** The latest class without parts. Most elements of a collection have the same one. */
+        private @Nullable Class<?> skipped;
+
         @Override
         public void accept(@Nullable Object value) {
-            if (isReadOnce(value)) {
+            if (value == null || value.getClass() == skipped) {
+                return;
+            } else if (isReadOnce(value)) {
                 isFound = true;
-            } else if (value != null && hasParts(value) && seen.add(value)) {
+            } else if (!hasParts(value)) {
+                skipped = value.getClass();
+            } else if (seen.add(value)) {
                 pending.add(value);
             }
         }

@@ -30,6 +30,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -203,6 +205,27 @@ class ArgumentsTest {
     }
 
     record Row(String name, int count) {}
+
+    record Folder(String name, List<Folder> folders, Map<String, InputStream> files) {}
+
+    @Retry(jitter = 0)
+    void store(List<Row> rows, List<Folder> folders, AtomicInteger attempts) throws IOException {
+        attempts.incrementAndGet();
+        throw new IOException("down");
+    }
+
+    @Test
+    void declaredTypeOfTheElements_sparesTheSearchOnlyIfItExcludesStreams() {
+        Folder empty = new Folder("empty", List.of(), Map.of());
+        Folder full = new Folder("full", List.of(), Map.of("file", InputStream.nullInputStream()));
+        for (Folder inner : List.of(empty, full)) {
+            AtomicInteger attempts = new AtomicInteger();
+            List<Folder> folders = List.of(new Folder("outer", List.of(inner), Map.of()));
+
+            assertThatIOException().isThrownBy(() -> store(List.of(new Row("a", 1)), folders, attempts));
+            assertThat(attempts).hasValue(inner.files().isEmpty() ? 4 : 1);
+        }
+    }
 
     @Fallback(fallbackMethod = "none")
     int store(List<Row> rows, IOException failure) throws IOException {

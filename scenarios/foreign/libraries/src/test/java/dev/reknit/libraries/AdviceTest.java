@@ -294,6 +294,26 @@ class AdviceTest {
         assertThat(right.log()).doesNotContain("WARN");
     }
 
+    @Test
+    void largeCache_isReported() throws Exception {
+        Project project = new Project(Way.BUILD, folder).unverified().module("""
+            package com.acme;
+            public class Main {
+                final transient com.google.common.cache.Cache<Integer, Integer> prices =
+                        com.google.common.cache.CacheBuilder.newBuilder().build();
+                @Checkpointed void read() { prices.getIfPresent(1); }
+                public static void main(String[] arguments) {
+                    Main main = new Main();
+                    for (int i = 0; i < 10_000; i++) main.prices.put(i, i);
+                    main.read();
+                }
+            }
+            """);
+        project.run("com.acme.Main");
+
+        assertThat(project.log()).containsPattern("STATE_COPIED.*Main.read.*elements=10000.*use a JDK map");
+    }
+
     @ParameterizedTest
     @EnumSource
     @SlowExcept(1)

@@ -51,8 +51,8 @@ final class CopyCause {
      */
     static String remedy(List<SavedContents<?, ?>> saved, SavedContents<?, ?> large, CaptureLayouts layouts) {
         if (CacheCodec.covers(large.object().getClass())) {
-            return "mark the field of the cache @Ephemeral if it may keep the entries of a failed call; otherwise use"
-                    + " a JDK map that the class creates with new";
+            return "use a JDK map that the class creates with new. A cache that may keep the entries of a failed call"
+                    + " is a service";
         }
         Set<ObjectPath> path = Collections.newSetFromMap(new IdentityHashMap<>());
         for (ObjectPath each = large.place(); each != null; each = each.owner()) {
