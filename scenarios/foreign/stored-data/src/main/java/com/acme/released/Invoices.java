@@ -71,6 +71,7 @@ final class Invoices {
             case "send" -> Workflows.send(workflow, key, with[0], 1);
             case "complete" -> find(workflow, key).complete(with[0], List.of(1));
             case "retry" -> find(workflow, key).retry();
+            case "force" -> find(workflow, key).forceRetry();
             case "cancel" -> find(workflow, key).cancel();
             case "state" -> {
                 return find(workflow, key).state();
@@ -94,6 +95,7 @@ final class Invoices {
     private static void start(String workflow, String key) {
         switch (workflow) {
             case "invoice" -> Workflows.start(() -> invoice(key));
+            case "quote" -> Workflows.start(() -> quote(key));
             case "tally" -> Workflows.start(() -> tally(key, 0));
             case "stuck" -> {
                 crashAfterTheCharge(key);
@@ -181,6 +183,31 @@ final class Invoices {
         if (++invoice.attempts == 1) {
             throw new IllegalStateException("outage");
         }
+    }
+
+    /** Refers to a line of the step's argument, and to one that the step has added to it. */
+    static final class Offer {
+        private final List<Line> lines = new ArrayList<>();
+    }
+
+    /** Its first replay blocks the run, until a forced retry waives the change of {@link #join}. */
+    @Workflow(name = "quote")
+    static String quote(@Key String customer) {
+        Invoice invoice = new Invoice();
+        Offer offer = offer(customer, invoice);
+        join(new StringJoiner(","));
+        offer.lines.get(0).cents = receiveAmount();
+        offer.lines.get(1).cents = receiveAmount() + 1;
+        return invoice.lines.toString();
+    }
+
+    @Step
+    static Offer offer(String customer, Invoice invoice) {
+        Orders.record(customer, "offer");
+        invoice.lines.add(new Line());
+        Offer offer = new Offer();
+        offer.lines.addAll(invoice.lines);
+        return offer;
     }
 
     @Workflow(name = "tally", keep = "36500d")

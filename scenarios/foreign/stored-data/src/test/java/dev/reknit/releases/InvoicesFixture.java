@@ -42,6 +42,7 @@ final class InvoicesFixture {
             }
             fixture.writeReplies();
             fixture.writeBlockedRuns();
+            fixture.writeWaiver();
             Files.write(folder.resolve(CAUGHT), fixture.writeFaults());
         }
     }
@@ -81,6 +82,16 @@ final class InvoicesFixture {
         for (String each : causes) {
             awaitResult("state stuck " + each, "BLOCKED");
         }
+    }
+
+    /** Leaves a waiting run with a result that refers to its argument, and with a change that is waived. */
+    private void writeWaiver() throws IOException {
+        run("start quote ann");
+        awaitResult("activity quote ann", "RECEIVING");
+        run("send quote ann amount");
+        awaitResult("state quote ann", "BLOCKED");
+        run("force quote ann");
+        awaitResult("activity quote ann", "RECEIVING");
     }
 
     private List<String> writeFaults() throws IOException {

@@ -218,6 +218,8 @@ class InvoicesTest {
                 .isEqualTo("[80, 80] {postage=5} [filled, new] [0, 7] 30 checked,caught 2");
         assertThat(application.run("invoices ask tally ann 0 first")).isEqualTo("5");
         assertThat(application.run("invoices ask tally ann 1 third")).isEqualTo("8");
+        assertThat(application.run("invoices send quote ann amount", "invoices result quote ann"))
+                .isEqualTo("[1, 2]");
         // The retry confirms the repetition only if the replay computes the stored reason.
         assertThat(application.run("invoices retry stuck doubt", "invoices result stuck doubt"))
                 .isEqualTo("charged");
