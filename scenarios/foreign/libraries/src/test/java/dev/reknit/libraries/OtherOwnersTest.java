@@ -120,4 +120,39 @@ class OtherOwnersTest {
         assertThat(live).isNotEmpty().allMatch(each -> each.endsWith(" 1"));
         assertThat(project.run(MAIN)).isEqualTo(live);
     }
+
+    /** The agent copies these objects instead of tracking them, since their fields are not private. */
+    @ParameterizedTest
+    @MethodSource("dev.reknit.libraries.RemediesTest#ways")
+    void atomicCall_mayReadCopiedObjectsOfOthers(Way way, @TempDir Path folder) throws Exception {
+        Project project = new Project(way, folder).module("""
+                package com.acme;
+                public class Main {
+                    @Atomic static void add(Till till, Item item) { till.add(item.price()); }
+                    @Atomic static void sum(Till till, List<Shelf> all) { for (Shelf each : all) till.add(each.count()); }
+                    public static void main(String[] arguments) {
+                        Till till = new Till();
+                        Shelf shelf = new Shelf();
+                        shelf.fill();
+                        add(till, shelf.first());
+                        sum(till, new ArrayList<>(List.of(shelf)));
+                        System.out.println(till.cents());
+                    }
+                }
+                class Item { int price = 5; int price() { return price; } void raise() { price++; } }
+                @Checkpointed class Till {
+                    private int cents;
+                    @Journaled void add(int more) { cents += more; }
+                    int cents() { return cents; }
+                }
+                @Checkpointed class Shelf {
+                    final List<Item> items = new ArrayList<>();
+                    @Journaled void fill() { items.add(new Item()); }
+                    Item first() { return items.get(0); }
+                    int count() { return items.size(); }
+                }
+                """);
+
+        assertThat(project.run(MAIN)).containsExactly("6");
+    }
 }

@@ -15,6 +15,7 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.VerificationMode;
 import java.util.ArrayList;
@@ -308,6 +309,29 @@ public final class TransactionChanges implements ChangedObjects {
     public void changedElement(Object array, int index) {
         reportToOwner(
                 array, each -> each.mayHave(array), each -> each.callChanges().changedElement(array, index));
+    }
+
+    /** Omits the unchanged parts of objects that are not locked, such as an argument that the unit has only read. */
+    @Override
+    public void copied(UndoGroup all) {
+        Set<Object> foreign = Collections.newSetFromMap(new IdentityHashMap<>(0));
+        all.forEach(each -> {
+            ChangeTracker tracker = ChangeTracker.of(each);
+            if (tracker == null
+                    || byTracker.containsKey(tracker)
+                    || !ChangeTracker.sharing(each).isEmpty()) {
+                copied(each);
+            } else {
+                foreign.add(each);
+            }
+        });
+        if (!foreign.isEmpty()) {
+            all.forEachChanged(each -> {
+                if (foreign.remove(each)) {
+                    copied(each);
+                }
+            });
+        }
     }
 
     @Override
