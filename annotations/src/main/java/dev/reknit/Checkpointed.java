@@ -136,7 +136,8 @@ public @interface Checkpointed {
      * <p>Recovery gives each final field its saved value, with or without this attribute. That would be wrong for a
      * setting or a service. So the build asks for this declaration, or for {@code @Ephemeral}, if a final field is set
      * from a constructor argument other than the key, a system property, an environment variable or a static
-     * variable.
+     * variable. Recovery asks for it if a constructor gives a final field another immutable value than the saved one,
+     * unless that value comes from a clock, a random source or an atomic counter.
      *
      * <pre>{@code
      * @Checkpointed(recoverFinals = true)

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
@@ -155,9 +156,19 @@ final class SavedMembers {
     private void writeInitializers(Set<String> namedFields, Function<MethodVisitor, Creations> creations) {
         SavedInitializers initializers = TransientInitializers.ofSavedWithDefaults(type, index);
         listVarying(initializers.defaults());
+        // The code reads the constant instead of such a field, so recovery need not ask about its saved value.
+        addNames(
+                "inlined",
+                saved.fields().stream()
+                        .filter(each -> each.constant() != null)
+                        .map(FieldModel::name)
+                        .collect(Collectors.toCollection(TreeSet::new)));
         boolean fillsAddedFields = !isDurable();
         if (fillsAddedFields) {
             listInitialized(initializers.definite());
+        } else {
+            // Recovery asks about any other final field whose constructed value is not the saved one.
+            addNames("generated", InputDerivedFields.generated(type, index));
         }
         for (FieldModel each : saved.fields()) {
             Initializer definite = initializers.definite().get(each.name());

@@ -117,11 +117,17 @@ class RefactoringsTest {
             assertThat(report).as(context).containsAnyOf("FAIL  unread:", "FAIL  unset:");
             return;
         }
+        if (after.codes.toString().contains("another value than the saved one")) {
+            // The check runs no constructor. Only a field that has become final may have changed since its
+            // construction.
+            assertThat(edit.kind()).as(context).isEqualTo(Kind.MAKE_FINAL);
+            return;
+        }
         if (after.codes.toString().contains("The added field")) {
             assertThat(report).as(context).contains("FAIL  unset:");
             return;
         }
-        if (after.codes.toString().contains("is new to store")) {
+        if (Stream.of("is new to store", "does not apply to a @Key").anyMatch(after.codes.toString()::contains)) {
             assertThat(report).as(context).contains("FAIL  unclaimed:");
             return;
         }

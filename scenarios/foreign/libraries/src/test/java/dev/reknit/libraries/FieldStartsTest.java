@@ -41,7 +41,7 @@ class FieldStartsTest {
 
     /** The remedy that each rejection names. */
     private static final Map<String, String> REMEDIES = Map.of(
-            "Bridge", "com.acme.Bridge.toll instead of the saved one. Mark the field @Ephemeral",
+            "Bridge", "com.acme.Bridge.toll another value than the saved one. Mark the field @Ephemeral",
             "Directory", "recoverFinals = true",
             "Index", "initializeAddedFields = true",
             "Receipts", "set it in an @AfterRecovery method");

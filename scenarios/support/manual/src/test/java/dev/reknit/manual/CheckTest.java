@@ -201,7 +201,7 @@ class CheckTest {
                 @Checkpointed class Keyed { [[|@Key final String id = "a";]] int n; }
                 @Checkpointed[[|(store = "other")]] class Moved { int n; }
                 @Checkpointed class Narrow { [[long|int]] n; }
-                @Checkpointed class Frozen { [[|final]] int n = Integer.parseInt("1"); }
+                @Checkpointed[[|(recoverFinals = true)]] class Frozen { [[|final]] int n = Integer.parseInt("1"); }
                 @Checkpointed class Sorted { final [[HashMap|TreeMap]]<String, Long> n = new [[HashMap|TreeMap]]<>(); }
                 @Checkpointed class Unique { final [[List|Set]]<String> n = new [[ArrayList|HashSet]]<>(); }
                 @Checkpointed class Typed { final Map<String, [[Long|String]]> n = new HashMap<>(); }

@@ -130,7 +130,7 @@ class RealRecoveryTest {
 
         assertThat(RunningBuild.failures(report))
                 .as(report)
-                .containsExactly("rejected:Counts", "rejected:Names", "unset:Tally.n");
+                .containsExactly("rejected:Counts", "rejected:Fixed", "rejected:Names", "unset:Tally.n");
         assertThat(files(saved)).containsExactlyEntriesOf(before);
     }
 
@@ -183,7 +183,7 @@ class RealRecoveryTest {
                             "added:Price.index",
                             "added:Books.all",
                             "SavedStore.assertRecovers");
-            assertThat(RunningBuild.failures(report)).containsExactly("unread:Books.orders");
+            assertThat(RunningBuild.failures(report)).containsExactly("unread:Books.orders", "unset:Price.currency");
             assertThat(RunningBuild.failures(
                             RunningBuild.report(() -> SavedStore.in(store).assertRecovers(classes))))
                     .containsExactly("unread:Books.orders", "unset:Price.currency");

@@ -4,7 +4,6 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
-import dev.reknit.weaver.model.LibraryInputs;
 import java.util.ArrayList;
 import java.util.List;
 import net.bytebuddy.jar.asm.Handle;
@@ -57,10 +56,7 @@ public record Initializer(List<Instruction> code) {
             }
         }
         return InputDerivedFields.withReached(all, type, index, uses).stream()
-                .anyMatch(each -> InputDerivedFields.isSetting(each, index)
-                        || LibraryInputs.ofPlatform(each).isPresent()
-                        || (each.owner().startsWith("java/util/concurrent/atomic/")
-                                && !each.name().equals("<init>")));
+                .anyMatch(each -> InputDerivedFields.isSetting(each, index) || InputDerivedFields.isGenerator(each));
     }
 
     /** Returns whether the value comes from a factory of the JDK that belongs to the type of the field. */

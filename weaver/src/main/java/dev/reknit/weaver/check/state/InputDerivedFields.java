@@ -15,10 +15,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields that a constructor computes from its <i>inputs</i>: its arguments other than the key, and <i>settings</i>.
@@ -31,13 +35,31 @@ import net.bytebuddy.utility.OpenedClassReader;
 public record InputDerivedFields(Set<String> all, Set<String> containers) {
     /** Reads the constructors of a class, except for the one that weaving adds. */
     public static InputDerivedFields of(ClassModel type, ClassIndex index) {
+        return read(type, index, /* generated= */ null);
+    }
+
+    /**
+     * Returns the fields of a class and its superclasses that may depend on a clock, a random source or an atomic
+     * counter, and so are expected to get another value at each construction.
+     */
+    public static Set<String> generated(ClassModel type, ClassIndex index) {
+        Set<String> names = new TreeSet<>();
+        for (ClassModel each : index.withSuperclasses(type)) {
+            if (!RawClassFile.isPlatform(each.name())) {
+                InputDerivedFields unused = read(each, index, names);
+            }
+        }
+        return names;
+    }
+
+    private static InputDerivedFields read(ClassModel type, ClassIndex index, @Nullable Set<String> generated) {
         InputDerivedFields found = new InputDerivedFields(new HashSet<>(), new HashSet<>());
         CodeUses uses = new CodeUses(index);
         CodeUses.read(
                 index,
                 type.name(),
                 member -> member.startsWith("<init>") && !member.contains("/StateReader;")
-                        ? new Statements(type, index, uses, member.substring("<init>".length()), found)
+                        ? new Statements(type, index, uses, member.substring("<init>".length()), found, generated)
                         : null);
         return found;
     }
@@ -67,15 +89,30 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
                         .isPresent();
     }
 
-    /** Reads one constructor. An input is the number of a parameter's variable, or {@link #SETTING}. */
+    /** Returns whether a use of the JDK reads a clock, a random source or an atomic counter. */
+    static boolean isGenerator(Use use) {
+        return LibraryInputs.ofPlatform(use).isPresent()
+                || (use.owner().startsWith("java/util/concurrent/atomic/")
+                        && !use.name().equals("<init>"));
+    }
+
+    /** Reads one constructor. An input is the number of a parameter's variable, or one of the two constants. */
     private static final class Statements extends MethodVisitor {
         private static final int SETTING = 0;
+
+        /** Above all parameters, of which a method has at most 255. */
+        private static final int GENERATOR = 256;
 
         private final ClassModel type;
         private final ClassIndex index;
         private final CodeUses uses;
+        private final Predicate<String> isLibrary;
         private final int parameterSlots;
         private final InputDerivedFields found;
+
+        /** Receives the generated fields; null if they are not wanted. */
+        private final @Nullable Set<String> generated;
+
         private final Map<Integer, BitSet> ofVariables = new HashMap<>();
         private final Map<String, BitSet> ofFields = new HashMap<>();
 
@@ -85,13 +122,30 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
         /** Whether the last object that the current statement has obtained is a new array or collection. */
         private boolean isContainer;
 
-        Statements(ClassModel type, ClassIndex index, CodeUses uses, String descriptor, InputDerivedFields found) {
+        /** How often the current statement has loaded {@code this}, other than to assign a field. */
+        private int usesOfThis;
+
+        /** Whether an earlier statement has used a generator. Any field of the object may then have such a value. */
+        private boolean hasGenerated;
+
+        /** Whether such a statement was no assignment, so that any variable may have it, as after {@code nextBytes}. */
+        private boolean hasGeneratedAnywhere;
+
+        Statements(
+                ClassModel type,
+                ClassIndex index,
+                CodeUses uses,
+                String descriptor,
+                InputDerivedFields found,
+                @Nullable Set<String> generated) {
             super(OpenedClassReader.ASM_API);
             this.type = type;
             this.index = index;
             this.uses = uses;
+            this.isLibrary = CallGraph.ofLibraries(index, type);
             this.parameterSlots = Type.getArgumentsAndReturnSizes(descriptor) >> 2;
             this.found = found;
+            this.generated = generated;
         }
 
         @Override
@@ -100,7 +154,9 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
                 ofVariables.put(local, endStatement());
             } else if (ofVariables.containsKey(local)) {
                 read.or(ofVariables.get(local));
-            } else if (local > 0 && local < parameterSlots) {
+            } else if (local == 0) {
+                usesOfThis++;
+            } else if (local < parameterSlots) {
                 read.set(local);
             }
         }
@@ -109,21 +165,24 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             boolean isOwn = owner.equals(type.name());
             if (opcode == Opcodes.GETSTATIC) {
+                readGenerators(new Use(/* isField= */ true, owner, name, descriptor));
                 readSettings(new Use(/* isField= */ true, owner, name, descriptor));
             } else if (opcode == Opcodes.GETFIELD && isOwn && ofFields.containsKey(name)) {
                 read.or(ofFields.get(name));
             } else if (opcode == Opcodes.PUTFIELD && isOwn) {
+                usesOfThis--;
                 if (isContainer) {
                     found.containers.add(name);
                 }
                 ofFields.computeIfAbsent(name, any -> new BitSet()).or(endStatement());
             } else if (opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) {
-                BitSet unused = endStatement();
+                endWithoutValue();
             }
         }
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            readGenerators(new Use(/* isField= */ false, owner, name, descriptor));
             if (opcode == Opcodes.INVOKESTATIC && !descriptor.endsWith(")V")) {
                 readSettings(new Use(/* isField= */ false, owner, name, descriptor));
             }
@@ -133,8 +192,19 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
             if (!owner.equals("java/util/Collections")) {
                 isContainer = createsObject && owner.startsWith("java/util/") && !owner.equals("java/util/Locale");
             }
-            if (descriptor.endsWith(")V") && !createsObject && !name.startsWith("checkNotNullExpression")) {
+            if (name.equals("<init>") && !createsObject) {
                 BitSet unused = endStatement();
+            } else if (descriptor.endsWith(")V") && !createsObject && !name.startsWith("checkNotNullExpression")) {
+                endWithoutValue();
+            }
+        }
+
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            for (Object each : arguments) {
+                if (each instanceof Handle body) {
+                    readGenerators(new Use(/* isField= */ false, body.getOwner(), body.getName(), body.getDesc()));
+                }
             }
         }
 
@@ -156,7 +226,7 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
         @Override
         public void visitInsn(int opcode) {
             if (opcode == Opcodes.ATHROW || opcode == Opcodes.POP || opcode == Opcodes.POP2) {
-                BitSet unused = endStatement();
+                endWithoutValue();
             }
         }
 
@@ -166,9 +236,30 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
             }
         }
 
+        private void readGenerators(Use use) {
+            if (generated != null
+                    && withReached(List.of(use), type, index, uses).stream()
+                            .anyMatch(each -> isGenerator(each)
+                                    || (isLibrary.test(each.owner())
+                                            && LibraryInputs.of(index, uses, each)
+                                                    .isPresent()))) {
+                read.set(GENERATOR);
+            }
+        }
+
+        private void endWithoutValue() {
+            hasGeneratedAnywhere |= read.get(GENERATOR);
+            BitSet unused = endStatement();
+        }
+
         /** Begins another statement, and returns the inputs of the one that has ended. */
         private BitSet endStatement() {
             BitSet inputs = read;
+            if (hasGeneratedAnywhere || (hasGenerated && usesOfThis > 0)) {
+                inputs.set(GENERATOR);
+            }
+            hasGenerated |= inputs.get(GENERATOR);
+            usesOfThis = 0;
             read = new BitSet();
             isContainer = false;
             return inputs;
@@ -183,6 +274,10 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
                 }
             });
             ofFields.forEach((name, inputs) -> {
+                if (generated != null && inputs.get(GENERATOR)) {
+                    generated.add(name);
+                }
+                inputs.clear(GENERATOR);
                 inputs.andNot(ofKey);
                 if (!inputs.isEmpty()) {
                     found.all.add(name);

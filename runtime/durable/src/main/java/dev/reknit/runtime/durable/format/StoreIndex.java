@@ -322,7 +322,8 @@ public final class StoreIndex implements StoredClasses {
     }
 
     /** As {@link #hasState}, but true if a damaged block leaves that unknown. */
-    private boolean mayHaveState(Identity identity) {
+    @Override
+    public boolean mayHaveState(Identity identity) {
         try {
             return hasState(identity);
         } catch (StoreCorruptException damagedBlock) {

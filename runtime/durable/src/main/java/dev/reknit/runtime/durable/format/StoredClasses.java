@@ -10,6 +10,9 @@ public interface StoredClasses {
     /** Returns the names of the classes that have saved objects. */
     Set<String> names();
 
+    /** Returns whether the store has an object, or a damaged block that may contain it. */
+    boolean mayHaveState(Identity identity);
+
     /** Returns one object with a stored name, preferably that without a key; null if there is none. */
     @Nullable
     Identity sample(String name);

@@ -427,6 +427,12 @@ public final class Recovery implements ReplayListener {
                             + ", which a final field refers to. Mark that final field"
                             + " @Ephemeral if the object is a service. If it is data, set @Checkpointed(recoverFinals = true).");
         }
+        List<Field> changed = finals.areDeclaredData() ? List.of() : finals.changed();
+        if (!changed.isEmpty()) {
+            throw new StateReadException("The constructor gives the final field " + ConstructedObjects.names(changed)
+                    + " another value than the saved one. Mark the field @Ephemeral if it is a setting, which gets the"
+                    + " new value. If it is data, which keeps the saved one, set @Checkpointed(recoverFinals = true).");
+        }
         for (Field each : statics) {
             reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, each);
         }
@@ -513,7 +519,6 @@ public final class Recovery implements ReplayListener {
 
     @Override
     public void diverged(long position, String method) {
-        checkFinalValues(method);
         environment.publish(new RecoveryEvent.Diverged(object.toString(), store.toString(), position, method));
         if (object.type().onDivergence() == OnDivergence.REFUSE) {
             throw new StateRecoveryException(
@@ -523,23 +528,6 @@ public final class Recovery implements ReplayListener {
                             + " the method reads besides its arguments and the object's state, and restart. If the"
                             + " classes were changed, start the former version once and shut it down cleanly. Or"
                             + " accept the new behaviour with @Checkpointed(onDivergence = OnDivergence.LOG)",
-                    null);
-        }
-    }
-
-    /**
-     * Rejects a divergence that the saved values of final fields may have caused. Earlier releases left such a field as
-     * constructed, so the original call may have read a newer value than the stored one.
-     */
-    private void checkFinalValues(String method) {
-        ConstructedObjects finals = decoding == null ? null : decoding.loader().finals();
-        List<Field> changed = finals == null || finals.areDeclaredData() ? List.of() : finals.changed();
-        if (!changed.isEmpty()) {
-            throw new StateRecoveryException(
-                    object + " in store " + store + " is not recovered, since " + method + " diverged from the"
-                            + " original call, which may have read the constructor's value of the final field "
-                            + ConstructedObjects.names(changed) + " instead of the saved one. Mark the field"
-                            + " @Ephemeral if it is a setting. If it is data, set @Checkpointed(recoverFinals = true)",
                     null);
         }
     }

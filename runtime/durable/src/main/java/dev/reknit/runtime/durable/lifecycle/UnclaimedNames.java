@@ -8,10 +8,12 @@ import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.format.StoredClasses;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.stored.Descriptor;
+import dev.reknit.runtime.encoding.types.EnumSerializer;
 import dev.reknit.runtime.encoding.types.Renames;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.runtime.store.StoreException;
+import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +51,7 @@ public final class UnclaimedNames {
      * Checks a class before an object of it is recovered.
      *
      * @throws StateRecoveryException if the class is new to the store and may have been renamed or moved, or
-     *     if it has gained or lost its key
+     *     if its key no longer selects a stored object
      */
     public void claim(DurableClass type) {
         if (claimed.contains(type.name())) {
@@ -69,6 +71,7 @@ public final class UnclaimedNames {
         }
         if (names.contains(type.name())) {
             checkKey(type);
+            checkKeyConstants(type);
         }
         claimed.addAll(type.formerNames());
         claimed.add(type.name());
@@ -90,6 +93,27 @@ public final class UnclaimedNames {
                             + " stored " + sample + " in store " + store + ". Undo that change, and copy the data to"
                             + " a new class. " + loss.howToAccept(type.name()),
                     null);
+        }
+    }
+
+    /** Rejects a renamed enum constant that is a stored key, since objects are found only by its current name. */
+    private void checkKeyConstants(DurableClass type) {
+        Class<?> keyType = type.key() == null ? null : DurableClass.keyType(type.type());
+        if (keyType == null || !keyType.isEnum()) {
+            return;
+        }
+        DataLoss loss = new DataLoss(type, environment);
+        for (Field constant : keyType.getFields()) {
+            for (String former : EnumSerializer.formerNames(constant)) {
+                Identity stored = new Identity(type.name(), former);
+                if (constant.isEnumConstant() && contents.mayHaveState(stored) && !loss.isAccepted(type.name())) {
+                    throw new StateRecoveryException(
+                            "The stored " + stored + " in store " + store + " would not be found, since its key is now"
+                                    + " named " + constant.getName() + ", and @FormerNames does not apply to a @Key."
+                                    + " Restore the former name. " + loss.howToAccept(type.name()),
+                            null);
+                }
+            }
         }
     }
 

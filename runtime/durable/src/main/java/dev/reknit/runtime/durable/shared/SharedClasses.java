@@ -22,6 +22,13 @@ record SharedClasses(VersionedStore store) implements StoredClasses {
     }
 
     @Override
+    public boolean mayHaveState(Identity identity) {
+        try (Store files = store.peek(new Member(identity.name(), identity.key()))) {
+            return files != null && index(files).mayHaveState(identity);
+        }
+    }
+
+    @Override
     public @Nullable Identity sample(String name) {
         return store.samples().stream()
                 .filter(each -> each.name().equals(name))
@@ -43,11 +50,13 @@ record SharedClasses(VersionedStore store) implements StoredClasses {
         return null;
     }
 
+    private static StoreIndex index(Store files) {
+        return new StoreIndex(files).build(file -> {}, (position, type, data) -> {});
+    }
+
     private static @Nullable Descriptor describe(String name, Store files) {
         try {
-            return new StoreIndex(files)
-                    .build(file -> {}, (position, type, data) -> {})
-                    .describe(name);
+            return index(files).describe(name);
         } catch (StoreException unreadable) {
             return null; // A damaged object, or the key of another application, must not keep this class from starting.
         }

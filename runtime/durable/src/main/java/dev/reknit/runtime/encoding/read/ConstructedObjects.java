@@ -80,7 +80,7 @@ public final class ConstructedObjects {
     /** Begins to fill a durable object. */
     void begin(Object root) {
         this.root = root;
-        recoveredFinals = new RecoveredFinals(loader, fixedParts, afterFinals);
+        recoveredFinals = new RecoveredFinals(root, loader, fixedParts, afterFinals);
     }
 
     /** Returns whether the object in a final field must not be filled from a slot, usually since it is replaced. */
@@ -280,7 +280,7 @@ public final class ConstructedObjects {
         return recoveredFinals == null ? List.of() : recoveredFinals.discarded();
     }
 
-    /** Returns the final fields whose saved value differs from the constructed one. */
+    /** Returns the final fields that may be settings, since a constructor has given them another value than the saved one. */
     public List<Field> changed() {
         return recoveredFinals == null ? List.of() : recoveredFinals.changed();
     }

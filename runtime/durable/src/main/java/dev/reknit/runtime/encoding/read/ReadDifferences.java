@@ -99,8 +99,7 @@ public final class ReadDifferences {
         }
         boolean isRepeat = !isConstructed && !isRecovery && !examined.add(stored.typeOf(slot));
         if (!isRepeat) {
-            boolean unsetFinalFails = isRecovery || loader.types().initializesAddedFields();
-            FieldDifferences.ofObject(stored.typeOf(slot), loader.types(), made, isConstructed, unsetFinalFails, to);
+            FieldDifferences.ofObject(stored.typeOf(slot), loader.types(), made, isConstructed, to);
         }
     }
 

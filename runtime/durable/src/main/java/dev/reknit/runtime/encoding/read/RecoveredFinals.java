@@ -19,11 +19,13 @@ import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.OmittedFields;
+import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.SaveableLock;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.StateOwner;
 import dev.reknit.runtime.encoding.types.StateReader;
+import dev.reknit.runtime.encoding.types.UnsavedFields;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.state.fields.DeclaredField;
@@ -32,11 +34,13 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.net.URL;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -71,6 +75,17 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class RecoveredFinals {
+    /** The fields of a durable class that its constructors may compute from a clock, a random source or a counter. */
+    private static final ClassValue<Set<String>> GENERATED = new ClassValue<>() {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+            Set<String> names = new HashSet<>();
+            FieldsSerializer.levels(type).forEach(each -> names.addAll(UnsavedFields.listed(each, "reknit$generated")));
+            return names;
+        }
+    };
+
+    private final Object root;
     private final ObjectLoader loader;
     private final StoredGraph stored;
     private final FixedParts fixed;
@@ -93,15 +108,34 @@ final class RecoveredFinals {
     /** The result of {@link #discarded()}. */
     private final Set<Field> discarded = new LinkedHashSet<>(0);
 
-    /** The values that were assigned in place of other objects. Only {@link #changed} compares them. */
+    /** Whether a generated field leads to mutable objects, so that the final fields of any part may be generated too. */
+    private boolean hasGeneratedParts;
+
+    /** The immutable values that were assigned to fields which are not generated. {@link #changed} compares them. */
     private final List<Replacement> replacements = new ArrayList<>(0);
 
     private record Replacement(
             Field field,
+            boolean isOfPart,
             @Nullable Object constructed,
-            @Nullable Object recovered) {}
+            @Nullable Object recovered) {
+        boolean differs() {
+            if (constructed == null || recovered == null) {
+                return true;
+            }
+            try {
+                if (!(constructed instanceof URL) && constructed.equals(recovered)) { // A URL would resolve its host.
+                    return false;
+                }
+            } catch (RuntimeException incomplete) {
+                // The saved object may still need its AfterRecovery method.
+            }
+            return !VerificationMode.isSame(constructed, recovered);
+        }
+    }
 
-    RecoveredFinals(ObjectLoader loader, FixedParts fixed, List<Runnable> afterFinals) {
+    RecoveredFinals(Object root, ObjectLoader loader, FixedParts fixed, List<Runnable> afterFinals) {
+        this.root = root;
         this.loader = loader;
         this.stored = loader.stored();
         this.fixed = fixed;
@@ -128,6 +162,7 @@ final class RecoveredFinals {
         boolean isNumbered = isReference && in.one() == Tag.OBJECT;
         if (isNumbered) {
             long number = in.number();
+            hasGeneratedParts |= isGenerated(field, holder) && fixed.reachesMutable(number);
             assignedSlots.set(stored.slot(number));
             Assignment assignment = new Assignment(field, holder, number);
             unpaired.add(assignment);
@@ -136,6 +171,10 @@ final class RecoveredFinals {
             in.at = start;
             assignValue(field, holder, saved, in);
         }
+    }
+
+    private boolean isGenerated(Field field, Object holder) {
+        return holder == root && GENERATED.get(root.getClass()).contains(field.getName());
     }
 
     /**
@@ -170,13 +209,15 @@ final class RecoveredFinals {
     /** Assigns an inline or primitive value: now, unless it refers to objects or meets a constructed collection. */
     private void assignValue(Field field, Object holder, Shape.Field saved, StateReader in) {
         int start = in.at;
+        List<Long> references = new ArrayList<>(0);
+        stored.valueSkipper().skip(saved.letter(), in, references::add);
+        boolean isImmutable = references.isEmpty() || references.stream().noneMatch(fixed::reachesMutable);
+        hasGeneratedParts |= !isImmutable && isGenerated(field, holder);
         Runnable assignment = () -> {
             in.at = start;
             char letter = Conversion.letter(field.getType().descriptorString());
-            replace(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
+            replace(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved), isImmutable);
         };
-        List<Long> references = new ArrayList<>(0);
-        stored.valueSkipper().skip(saved.letter(), in, references::add);
         if (references.isEmpty() && !ConstructedCollections.isMutable(Instances.get(field, holder))) {
             assignment.run(); // The hash code of the holder may depend on it.
         } else {
@@ -251,8 +292,9 @@ final class RecoveredFinals {
         @Override
         public void run() {
             if (!isKept) {
-                replace(field, holder, loader.object(number));
-                if (hasFilledParts && hasCopied(constructed, loader.object(number))) {
+                Object recovered = loader.object(number);
+                replace(field, holder, recovered, recovered != constructed && !fixed.reachesMutable(number));
+                if (hasFilledParts && hasCopied(constructed, recovered)) {
                     withCopiedComponent.add(this);
                 }
             }
@@ -417,7 +459,7 @@ final class RecoveredFinals {
      * Assigns a value, unless the constructed collection can take its contents. An object takes over the services and
      * locks of the constructed object that it replaces.
      */
-    private void replace(Field field, Object holder, @Nullable Object recovered) {
+    private void replace(Field field, Object holder, @Nullable Object recovered, boolean isImmutable) {
         Object constructed = Instances.get(field, holder);
         boolean keepsConstructed = constructed == recovered || collections.copyLater(recovered, constructed);
         if (keepsConstructed) {
@@ -431,7 +473,9 @@ final class RecoveredFinals {
         }
         OmittedFields.copy(constructed, recovered);
         set(field, holder, recovered);
-        replacements.add(new Replacement(field, constructed, recovered));
+        if (isImmutable && holder instanceof Saveable && !isGenerated(field, holder)) {
+            replacements.add(new Replacement(field, holder != root, constructed, recovered));
+        }
     }
 
     /** Returns whether a recovered object is a new instance of the constructed one's class, with assignable fields. */
@@ -508,15 +552,21 @@ final class RecoveredFinals {
         return discarded;
     }
 
-    /** Returns the fields whose saved value differs from the constructed one. Call it after the load. */
+    /**
+     * Returns the fields of woven classes whose saved value is immutable and differs from the constructed one, unless
+     * that is expected of every construction, or the compiler has inlined the value. Call it after the load.
+     */
     List<Field> changed() {
-        return replacements.stream()
-                .filter(each -> each.constructed == null
-                        || each.recovered == null
-                        || !(each.constructed.equals(each.recovered)
-                                || VerificationMode.isSame(each.constructed, each.recovered)))
-                .map(Replacement::field)
-                .toList();
+        List<Field> changed = new ArrayList<>(0);
+        for (Replacement each : replacements) {
+            if (!(each.isOfPart && hasGeneratedParts)
+                    && each.differs()
+                    && !UnsavedFields.listed(each.field.getDeclaringClass(), "reknit$inlined")
+                            .contains(each.field.getName())) {
+                changed.add(each.field);
+            }
+        }
+        return changed;
     }
 
     private void noteIfStateIsLost(Field field, Object constructed) {

@@ -65,15 +65,9 @@ public final class FieldDifferences {
      * Reports the added fields of an object.
      *
      * @param isConstructed whether the application's constructor creates the object
-     * @param isStrict whether a final field without any initializer fails the check
      */
     public static void ofObject(
-            StoredClass type,
-            StateTypes types,
-            Object made,
-            boolean isConstructed,
-            boolean isStrict,
-            Consumer<Difference> to) {
+            StoredClass type, StateTypes types, Object made, boolean isConstructed, Consumer<Difference> to) {
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         Serializer now = ResolvedClass.of(type).serializer(types);
         if (mapping == null
@@ -95,14 +89,9 @@ public final class FieldDifferences {
                                 subject,
                                 "The field gets its initial value. If it depends on stored data, set it in an @AfterRecovery method."));
             } else if (UnsavedFields.isUnset(field, made)) {
-                boolean isSkipped = withSkippedInitializer.contains(field);
                 to.accept(
-                        isSkipped || Modifier.isFinal(field.getModifiers())
-                                ? new Difference(
-                                        Effect.UNSET,
-                                        subject,
-                                        "The field " + adviceForUnset(field),
-                                        isSkipped || isStrict)
+                        withSkippedInitializer.contains(field) || Modifier.isFinal(field.getModifiers())
+                                ? new Difference(Effect.UNSET, subject, "The field " + adviceForUnset(field))
                                 : new Difference(Effect.ADDED, subject, "The field is null, 0 or false."));
             }
         }

@@ -5,10 +5,14 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.time.InstantSource;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -57,12 +61,22 @@ public final class Renames {
 
         List<Difference> found = new ArrayList<>();
         for (Shape.Field gone : lost) {
-            List<String> successors = gained.stream()
+            List<Shape.Field> successors = gained.stream()
                     .filter(each -> mayReplace(each, gone, types))
-                    .map(Shape.Field::name)
                     .toList();
             if (!successors.isEmpty()) {
-                found.add(rejection(stored.descriptor.name(), gone.name(), successors));
+                Difference renamed = rejection(
+                        stored.descriptor.name(),
+                        gone.name(),
+                        successors.stream().map(Shape.Field::name).toList());
+                found.add(
+                        successors.stream().anyMatch(each -> each.type().equals(gone.type()))
+                                ? renamed
+                                : new Difference(
+                                        Effect.REJECTED,
+                                        renamed.subject(),
+                                        renamed.text() + " If the value needs a conversion, keep the old field, and"
+                                                + " move its value in an @AfterRecovery method."));
             }
         }
         return found;
@@ -97,13 +111,6 @@ public final class Renames {
 
     /** Returns whether two fields have the same type, or types between which a refactoring commonly changes. */
     private static boolean mayReplace(Shape.Field gained, Shape.Field gone, StateTypes types) {
-        char from = Conversion.letter(gone.type());
-        char to = Conversion.letter(gained.type());
-        if (from != 'L' || to != 'L') {
-            return from == '[' || to == '['
-                    ? gone.type().equals(gained.type())
-                    : Conversion.isWider(from, to) && isFloating(from) == isFloating(to);
-        }
         Class<?> former = load(gone.type(), types);
         Class<?> current = load(gained.type(), types);
         if (former == null || current == null) {
@@ -115,15 +122,27 @@ public final class Renames {
         if (former == Object.class || current == Object.class) {
             return former == current;
         }
-        return former.isAssignableFrom(current) || current.isAssignableFrom(former);
+        return former.isAssignableFrom(current)
+                || current.isAssignableFrom(former)
+                || family(former) == family(current);
     }
 
-    private static boolean isFloating(char letter) {
-        return letter == 'F' || letter == 'D';
+    /** Returns the type that stands for all numbers, or for all times; otherwise the class itself. */
+    private static Class<?> family(Class<?> type) {
+        if (Stream.of(Temporal.class, Date.class, Calendar.class).anyMatch(each -> each.isAssignableFrom(type))) {
+            return Temporal.class;
+        }
+        return Number.class.isAssignableFrom(type) ? Number.class : type;
     }
 
-    /** Returns the class of a field's type, also by a former name; null if it is gone. */
+    /** Returns the class of a field's type, also by a former name, or its box; null if it is gone, or an array. */
     private static @Nullable Class<?> load(String descriptor, StateTypes types) {
+        Class<?> primitive = Serializers.primitive(descriptor.charAt(0));
+        if (primitive != null || descriptor.startsWith("[")) {
+            return primitive == null
+                    ? null
+                    : MethodType.methodType(primitive).wrap().returnType();
+        }
         String name = Conversion.name(descriptor);
         try {
             return name.startsWith("java.") ? Class.forName(name, false, null) : types.named(name);

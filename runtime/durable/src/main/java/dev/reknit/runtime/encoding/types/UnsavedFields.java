@@ -101,8 +101,13 @@ public final class UnsavedFields {
 
     /** Returns whether the weaver has listed a field in a constant of its class. */
     static boolean isListed(Field field, String constant) {
-        String names = constant(field.getDeclaringClass(), constant);
-        return names != null && List.of(names.split(",", -1)).contains(field.getName());
+        return listed(field.getDeclaringClass(), constant).contains(field.getName());
+    }
+
+    /** Returns the names of the fields that the weaver has listed in a constant of a class. */
+    public static List<String> listed(Class<?> type, String constant) {
+        String names = constant(type, constant);
+        return names == null ? List.of() : List.of(names.split(",", -1));
     }
 
     /** Reports unset fields of an object, once for each class. */
