@@ -19,8 +19,48 @@ import org.junit.jupiter.api.Test;
 class FormatTest {
     private static final LogSettings SETTINGS = LogSettings.DEFAULTS.withSegmentBytes(512);
 
+    /** A closed segment with two records of one batch. Omitted bytes are 0. */
+    private static final String SEGMENT = """
+            0000  52 4b 4e 49 54 4c 4f 47  magic: "RKNITLOG"
+            0008  00 00 00 04              version 4
+            000c  00 00 00 80              length of the header: 128
+            0010  11 22 33 44 55 66 77 88  id
+            0018  00 00 00 00 00 00 00 01  number 1
+            0020  00 00 00 00 00 00 02 00  extent 512
+            0028  00 00 01 8b cf e5 68 00  created: 1700000000000 ms
+            0030  00 00 00 00 00 00 00 00  check of the key: none
+            0038  00                       length of the key's id: 0
+            0078  00 00 00 00              0
+            007c  f7 5e 3f 48              CRC32C of bytes 0 to 123
+            0080  e5 90 26 98              checksum: CRC32C of the next 30 bytes, xor the salt
+            0084  00 00 00 0a              length 10
+            0088  00 00 00 00 00 00 00 01  number 1
+            0090  00 00 00 01              place 1: record 0 and all before it were safe
+            0094  07                       type 7
+            0095  00                       form 0
+            0096  00 00                    0
+            0098  64 65 70 6f 73 69 74 20  data: "deposit 42"
+            00a0  34 32
+            00a2  00 00 00 00 00 00        padding
+            00a8  2f a1 60 ab              checksum: CRC32C of the next 28 bytes, xor the salt
+            00ac  00 00 00 08              length 8
+            00b0  00 00 00 00 00 00 00 02  number 2
+            00b8  00 00 00 02              place 2: record 0 and all before it were safe
+            00bc  07                       type 7
+            00bd  00                       form 0
+            00be  00 00                    0
+            00c0  77 69 74 68 64 72 61 77  data: "withdraw"
+            00c8  61 39 7e 84              checksum: CRC32C of the next 20 bytes, xor the salt
+            00cc  00 00 00 00              length 0
+            00d0  00 00 00 00 00 00 00 03  number 3
+            00d8  00 00 00 01              place 1: record 2 and all before it were safe
+            00dc  ff                       type 255: closed in good order
+            00dd  00                       form 0
+            00de  00 00                    0
+            """;
+
     @Test
-    void documentedExample_matchesTheWrittenBytes() throws IOException {
+    void segment_hasTheDocumentedBytes() throws IOException {
         FileHeader header = new FileHeader(FileHeader.Kind.SEGMENT, 0x1122334455667788L, 1, 512, 1_700_000_000_000L);
         Batch batch = new Batch(Frame.salt(header.id()), false, 100, 100);
         ByteBuffer file = ByteBuffer.allocate(512).put(header.bytes());
@@ -33,8 +73,7 @@ class FormatTest {
         batch.add(Frame.CLOSED, buffer -> {});
         batch.beginWriting();
         file.put(batch.cut(512));
-        assertThat(Files.readString(document()).replace("\r", ""))
-                .contains(new StrangersReader(file.array()).explained());
+        assertThat(new StrangersReader(file.array()).explained()).isEqualTo(SEGMENT);
     }
 
     /** The example has random bytes, so it is only read, by the independent reader and by the store. */
