@@ -5,8 +5,8 @@ import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.RawClassFile;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -33,7 +33,8 @@ final class PartParameters {
     boolean includes(Type parameter) {
         String name = parameter.getInternalName();
         if (!RawClassFile.isPlatform(name)) {
-            return declared().anyMatch(each -> is(name, each) || is(each, name)) || isInField(parameter, State::isNotStored);
+            return declared().anyMatch(each -> is(name, each) || is(each, name))
+                    || isInField(parameter, State::isNotStored);
         }
         return CapturableTypes.verdict(parameter.getClassName()).kind() == CapturableTypes.Kind.CAPTURED
                 && !is(name, "java/util/Collection")
@@ -44,12 +45,12 @@ final class PartParameters {
     /** Returns whether the type of a field of the state mentions a class. */
     private boolean isInField(Type mentioned, Predicate<FieldModel> selection) {
         return declared()
-                        .flatMap(each -> index.find(each).stream())
-                        .flatMap(each -> index.withSuperclasses(each).stream())
-                        .flatMap(each -> each.fields().stream())
-                        .filter(selection)
-                        .map(each -> (each.descriptor() + each.signature()).replace('<', ';'))
-                        .anyMatch(each -> each.contains(mentioned.getDescriptor()));
+                .flatMap(each -> index.find(each).stream())
+                .flatMap(each -> index.withSuperclasses(each).stream())
+                .flatMap(each -> each.fields().stream())
+                .filter(selection)
+                .map(each -> (each.descriptor() + each.signature()).replace('<', ';'))
+                .anyMatch(each -> each.contains(mentioned.getDescriptor()));
     }
 
     private Stream<String> declared() {

@@ -29,7 +29,8 @@ final class StateSearch {
     private static final ClassValue<List<Field>> TRANSIENT_FIELDS = new ClassCache<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            return Stream.<Class<?>>iterate(type, each -> !each.isArray() && !TypeRules.isJdk(each), Class::getSuperclass)
+            return Stream.<Class<?>>iterate(
+                            type, each -> !each.isArray() && !TypeRules.isJdk(each), Class::getSuperclass)
                     .filter(each -> TypeRules.find(type) == null && !TrackedCollection.class.isAssignableFrom(type))
                     .flatMap(each -> Libraries.referenceFields(each).stream())
                     .filter(each -> Libraries.role(each, type).isOnlyRolledBack())

@@ -113,7 +113,8 @@ class PackageRuleTest {
                 public String toString() { return Arrays.toString(cells.values); }
             }
             """;
-        Project project = new Project(Way.AGENT, folder).byPackage().module(base, store).module("""
+        Project project =
+                new Project(Way.AGENT, folder).byPackage().module(base, store).module("""
             package com.acme.app;
             public class Site {
                 private final org.library.Store store = new org.library.Store();

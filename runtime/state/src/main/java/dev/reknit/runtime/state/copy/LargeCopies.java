@@ -24,7 +24,9 @@ final class LargeCopies {
     private static final ClassValue<Boolean> HAS_SIZE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type) || CacheCodec.covers(type))
+            return (Collection.class.isAssignableFrom(type)
+                            || Map.class.isAssignableFrom(type)
+                            || CacheCodec.covers(type))
                     && !TrackedDelegate.class.isAssignableFrom(type);
         }
     };
