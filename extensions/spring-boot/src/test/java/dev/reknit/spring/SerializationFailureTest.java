@@ -2,10 +2,13 @@ package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Classify;
 import dev.reknit.Retry;
+import dev.reknit.runtime.classify.SqlFailures;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,15 @@ class SerializationFailureTest {
             Rows.insert(jdbc);
             jdbc.update("update article set sold = ?", sold + 1);
         }
+
+        /** The read-only transaction stands for a declaration of idempotency. */
+        @Retry(jitter = 0)
+        @Classify(SqlFailures.class)
+        @Transactional(readOnly = true)
+        int sold(Runnable beforeRead) {
+            beforeRead.run();
+            return jdbc.queryForObject("select sold from article", Integer.class);
+        }
     }
 
     @Test
@@ -63,6 +75,28 @@ class SerializationFailureTest {
             assertThat(other.queryForObject("select sold from article", Integer.class))
                     .isEqualTo(11);
             assertThat(Rows.take(other)).isOne();
+        }
+    }
+
+    @Test
+    void readOnlyQuery_isRetriedAfterItsConnectionIsLost() throws Exception {
+        try (PostgresServer server = new PostgresServer()) {
+            JdbcTemplate other = new JdbcTemplate(new DriverManagerDataSource(server.url()));
+            other.execute("create table article as select 3 as sold");
+            AtomicInteger attempts = new AtomicInteger();
+
+            new ApplicationContextRunner()
+                    .withUserConfiguration(Application.class)
+                    .withPropertyValues("rows.url=" + server.url())
+                    .run(context -> assertThat(context.getBean(Orders.class).sold(() -> {
+                                if (attempts.incrementAndGet() == 1) {
+                                    context.getBean(JdbcTemplate.class)
+                                            .execute("select pg_terminate_backend(pg_backend_pid())");
+                                }
+                            }))
+                            .isEqualTo(3));
+
+            assertThat(attempts).hasValue(2);
         }
     }
 }

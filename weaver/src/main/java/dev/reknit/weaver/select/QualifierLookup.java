@@ -56,6 +56,11 @@ final class QualifierLookup {
             return !isDeclared() && !has(HTTP_FAILURES) && (has(SQL_FAILURES) || has(GRPC_FAILURES));
         }
 
+        /** Returns whether that holds for SQL alone. */
+        boolean isUndeclaredSql() {
+            return isUndeclaredSqlOrGrpc() && !has(GRPC_FAILURES);
+        }
+
         private boolean has(Type classifier) {
             return classify != null
                     && classify.values().get("value") instanceof List<?> classifiers

@@ -1,5 +1,8 @@
 package dev.reknit.weaver.select;
 
+import net.bytebuddy.jar.asm.Opcodes;
+import dev.reknit.weaver.model.Origin;
+import java.util.function.Function;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.model.Application;
@@ -20,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the calls of a method through the application's classes, to find those whose repetition the runtime could not
- * prevent. The result decides only whether the build asks for a declaration, and never what a call does. Calls of
- * abstract methods are not followed. Not thread-safe.
+ * prevent. The result decides only whether the build asks for a declaration, and never what a call does. Only the
+ * search for requests follows calls of abstract methods. Not thread-safe.
  */
 final class ReachedCalls {
     /** Limits the class files that are read for one method. The nearest classes come first. */
@@ -72,6 +75,7 @@ final class ReachedCalls {
     private final QualifierLookup lookup;
     private final Application application;
     private final CodeUses code;
+    private final Function<String, Set<String>> subtypes;
 
     /** The purpose of a search, which determines the methods that it enters. */
     enum Search {
@@ -88,7 +92,8 @@ final class ReachedCalls {
     /** A method with the class that declares it. */
     private record Callee(ClassModel owner, MethodModel method) {}
 
-    ReachedCalls(ClassModel type, ClassIndex index, QualifierLookup lookup) {
+    ReachedCalls(ClassModel type, ClassIndex index, QualifierLookup lookup, Function<String, Set<String>> subtypes) {
+        this.subtypes = subtypes;
         this.index = index;
         this.lookup = lookup;
         this.application = Application.of(index, type.name());
@@ -237,6 +242,9 @@ final class ReachedCalls {
             Use entered = use(callee.owner, callee.method);
             List<Use> next = new ArrayList<>(code.of(entered));
             next.addAll(tasksOf(entered));
+            if (isCalled && search == Search.REQUESTS && callee.method.has(Opcodes.ACC_ABSTRACT)) {
+                addImplementations(pending.get(i), next);
+            }
             for (Use each : next) {
                 if (!each.isField() && reached.add(each)) {
                     pending.add(each);
@@ -244,6 +252,15 @@ final class ReachedCalls {
             }
         }
         return reached;
+    }
+
+    /** Adds a method as each subtype in the build has it. The agent's subtypes depend on the order of loading. */
+    private void addImplementations(Use method, List<Use> to) {
+        for (String each : subtypes.apply(method.owner())) {
+            if (index.origin(each).kind() == Origin.Kind.OWN) {
+                to.add(new Use(/* isField= */ false, each, method.name(), method.descriptor()));
+            }
+        }
     }
 
     /** Returns the lambdas and method references of a method, and the task methods of the objects that it creates. */

@@ -1,5 +1,7 @@
 package dev.reknit.weaver.select;
 
+import java.util.function.Function;
+import java.util.Set;
 import dev.reknit.Classify;
 import dev.reknit.Ephemeral;
 import dev.reknit.FormerNames;
@@ -96,7 +98,7 @@ public final class Selection {
      */
     private @Nullable JournalChoice journal;
 
-    private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
+    private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints, Function<String, Set<String>> subtypes) {
         this.hints = hints;
         this.type = type;
         this.index = index;
@@ -104,7 +106,7 @@ public final class Selection {
         this.origins = new Origins(type, index);
         this.lookup = new PolicyLookup(type, index, rules, origins, recorded);
         this.unapplied = new UnappliedAnnotations(type, index, origins);
-        this.undeclared = new UndeclaredIdempotency(type, index, configured);
+        this.undeclared = new UndeclaredIdempotency(type, index, configured, subtypes);
         String failure = rules.failure();
         if (failure != null) {
             problems.add(new Problem(Problem.Severity.ERROR, type.binaryName(), "", "", null, null, failure));
@@ -115,10 +117,11 @@ public final class Selection {
      * Plans the weaving of a class, and validates its configuration.
      *
      * @param hints whether to search for {@linkplain Problems#wantsHints hints}
+     * @param subtypes returns the known direct subtypes of a type
      */
     public static ClassPlan select(
-            ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
-        Selection selection = new Selection(type, index, rules, configured, hints);
+            ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints, Function<String, Set<String>> subtypes) {
+        Selection selection = new Selection(type, index, rules, configured, hints, subtypes);
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
             selection.problems.addAll(selection.unapplied.ofGeneratedClass());
         } else {

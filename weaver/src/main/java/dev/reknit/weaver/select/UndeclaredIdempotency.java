@@ -1,9 +1,11 @@
 package dev.reknit.weaver.select;
 
+import java.util.function.Function;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.policy.Transactions;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -41,11 +43,13 @@ final class UndeclaredIdempotency {
     private final ClassModel type;
     private final ClassIndex index;
     private final QualifierLookup lookup;
+    private final Function<String, Set<String>> subtypes;
 
     /** Created at the first search. */
     private @Nullable ReachedCalls calls;
 
-    UndeclaredIdempotency(ClassModel type, ClassIndex index, Configured configured) {
+    UndeclaredIdempotency(ClassModel type, ClassIndex index, Configured configured, Function<String, Set<String>> subtypes) {
+        this.subtypes = subtypes;
         this.type = type;
         this.index = index;
         this.lookup = new QualifierLookup(type, index, configured);
@@ -99,7 +103,10 @@ final class UndeclaredIdempotency {
         if (repeating.source() == Applied.Source.CLASS && !calls().callsAnyMethod(start)) {
             return;
         }
-        String risk = risk(method, qualifiers, plan.isResilient(), List.of(start));
+        AnnotationUse annotationUse = new AnnotationUse(type, method, null, repeating.values(), index);
+        // A read-only transaction declares that its statements have no effect.
+        boolean isQuery = qualifiers.isUndeclaredSql() && Transactions.isReadOnly(annotationUse);
+        String risk = isQuery ? null : risk(method, qualifiers, plan.isResilient(), List.of(start));
         if (risk == null) {
             boolean isLazy = !method.isSuspend() && DeferredWork.isGuarded(method, index);
             String callee = calls().findEffectOnOtherThread(start, isLazy, Search.EFFECTS);
@@ -107,8 +114,9 @@ final class UndeclaredIdempotency {
         }
         if (risk != null) {
             problems.error(
-                    new AnnotationUse(type, method, null, repeating.values(), index),
-                    "may repeat " + risk + "; add @Idempotent" + IF_SAFE);
+                    annotationUse,
+                    "may repeat " + risk + "; add @Idempotent" + IF_SAFE
+                            + ". If that depends on the arguments, override isIdempotent in a Classifier");
         }
     }
 
@@ -223,7 +231,7 @@ final class UndeclaredIdempotency {
 
     private ReachedCalls calls() {
         if (calls == null) {
-            calls = new ReachedCalls(type, index, lookup);
+            calls = new ReachedCalls(type, index, lookup, subtypes);
         }
         return calls;
     }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -52,7 +53,7 @@ record Injected(ClassIndex index) {
                 .toList();
         return constructors.size() == 1
                 && constructors.get(0).parameters().length > 0
-                && constructors.get(0).annotations().isEmpty();
+                && !InjectedFields.hasInjectedConstructor(type);
     }
 
     private boolean isComponent(List<AnnotationModel> annotations, Set<String> seen) {

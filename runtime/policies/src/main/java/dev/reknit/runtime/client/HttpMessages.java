@@ -75,7 +75,7 @@ public final class HttpMessages {
             Getter.of("request", JDK + "HttpResponse", REACTIVE + "ClientResponse", "okhttp3.Response", "okhttp3.Call"),
             Getter.of("request", FEIGN),
             Getter.of("getRequest", REACTIVE + "WebClientResponseException"),
-            Getter.of("request", "okhttp3.Interceptor$Chain"),
+            Getter.of("request", "okhttp3.Interceptor$Chain", "retrofit2.Call"),
             Getter.of("method", JDK + "HttpRequest", REACTIVE + "ClientRequest", "okhttp3.Request"),
             Getter.of("httpMethod", "feign.Request"),
             Getter.of("getMethod", SPRING + "HttpRequest", SPRING + "RequestEntity", APACHE + "HttpRequest"),

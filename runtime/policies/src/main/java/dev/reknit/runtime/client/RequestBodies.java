@@ -8,6 +8,7 @@ public final class RequestBodies {
     private static final String APACHE = "org.apache.hc.core5.http.";
 
     private static final Getter IS_ONE_SHOT = Getter.of("isOneShot", "okhttp3.RequestBody");
+    private static final Getter IS_EXECUTED = Getter.of("isExecuted", "okhttp3.Call", "retrofit2.Call");
     private static final Getter IS_REPEATABLE = Getter.of(
             "isRepeatable",
             APACHE + "HttpEntity",
@@ -28,9 +29,10 @@ public final class RequestBodies {
 
     private RequestBodies() {}
 
-    /** Returns whether an object is a body that may not be sent again. */
+    /** Returns whether an object is a body that may not be sent again, or a call that has been executed. */
     public static boolean isOneShot(Object body) {
         return Boolean.TRUE.equals(IS_ONE_SHOT.read(body))
+                || Boolean.TRUE.equals(IS_EXECUTED.read(body))
                 || Boolean.FALSE.equals(IS_REPEATABLE.read(body))
                 || (LENGTH.read(body) instanceof Long length && length < 0);
     }

@@ -84,8 +84,8 @@ final class DefaultLocation {
             }
         }
         throw refusal("@Locked and @LeaderOnly need a lock store that all instances share. Set"
-                + " reknit.locks.type = jdbc for several machines or containers, or reknit.locks.type = folder for"
-                + " the processes of one machine");
+                + " reknit.locks.type = jdbc, with the dependency reknit-jdbc, for several machines or containers, or"
+                + " reknit.locks.type = folder for the processes of one machine");
     }
 
     /** Returns a refusal whose cause marks it as a failed set-up, so that no policy handles it. */

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class HeldLocks {
     /** Ends the message of an error that can occur because calls join database transactions. */
     public static final String JOIN_ADVICE = ". To let calls that are not @Atomic commit by themselves, set"
-            + " reknit.store.<name>.joinTransactions = off";
+            + " reknit.store.<name>.joinTransactions = off in reknit.properties";
 
     static final String SUSPENDED =
             "a suspended transaction of this thread has durable objects in it, so the call cannot"

@@ -309,6 +309,37 @@ class CommonClientsTest {
         retrofit2.Call<ResponseBody> unexecuted();
     }
 
+    interface Orders {
+        @GET("/")
+        retrofit2.Call<Void> list();
+
+        @retrofit2.http.POST("/")
+        retrofit2.Call<Void> place();
+    }
+
+    @Retry(jitter = 0)
+    @Classify(HttpFailures.class)
+    static retrofit2.Response<Void> send(retrofit2.Call<Void> call, boolean clones) throws IOException {
+        return (clones ? call.clone() : call).execute();
+    }
+
+    @Test
+    void callOfRetrofit_showsItsMethod_andIsExecutedOnce() throws Exception {
+        try (CountingServer server = new CountingServer(Behavior.UNAVAILABLE)) {
+            Orders orders = new Retrofit.Builder()
+                    .baseUrl(server.uri.toString())
+                    .build()
+                    .create(Orders.class);
+
+            assertThat(send(orders.list(), /* clones= */ false).code()).isEqualTo(503);
+            assertThat(server.executions).hasValue(1);
+            assertThat(send(orders.place(), /* clones= */ true).code()).isEqualTo(503);
+            assertThat(server.executions).hasValue(2);
+            assertThat(send(orders.list(), /* clones= */ true).code()).isEqualTo(503);
+            assertThat(server.executions).hasValue(6);
+        }
+    }
+
     @Test
     void feignInterface_isGuardedWithoutSpring() throws Exception {
         try (CountingServer server = new CountingServer(Behavior.UNAVAILABLE)) {

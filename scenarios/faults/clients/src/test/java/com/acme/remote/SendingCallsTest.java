@@ -43,11 +43,12 @@ class SendingCallsTest {
                             void function(ExchangeFunction function) { function.exchange(null); }
                             void connection(java.net.URLConnection to) throws Exception { to.getOutputStream(); }
                             void okHttp(okhttp3.OkHttpClient client) { client.newCall(null); }
-                            void retrofit(retrofit2.Call<?> call) throws Exception { call.clone().execute(); }
+                            void retrofit(java.util.List<retrofit2.Call<?>> calls) throws Exception { calls.get(0).execute(); }
                             void feign(feign.Client client) throws Exception { client.execute(null, null); }
                             void apache(CloseableHttpAsyncClient client) { client.execute(null, null); }
 
                             void annotated(Api api) throws Exception { api.list().execute(); }
+                            void shown(retrofit2.Call<?> call) throws Exception { call.clone().execute(); }
                             void read(java.net.URL url) throws Exception { url.openConnection().getInputStream(); }
                             void configured(okhttp3.OkHttpClient client) { client.readTimeoutMillis(); }
                             @Idempotent void declared(RestClient.RequestHeadersSpec<?> spec) { spec.retrieve(); }

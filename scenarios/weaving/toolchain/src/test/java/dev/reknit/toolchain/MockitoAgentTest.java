@@ -59,6 +59,9 @@ class MockitoAgentTest {
                     }
                     System.out.println("interface " + mock(Remote.class).call());
                     System.out.println("durable " + mock(Visits.class).next() + " " + new Visits("b").next());
+                    Remote stubbed = mock(Remote.class);
+                    when(stubbed.call()).thenReturn(7);
+                    System.out.println("in the state " + new Holder(mock(Runnable.class), stubbed).call());
                     byte[] file = Main.class.getResourceAsStream("Edited.class").readAllBytes();
                     for (String version : new String[] {"two:", "six:"}) {
                         byte[] edited = new String(file, "ISO-8859-1").replace("one:", version).getBytes("ISO-8859-1");
@@ -105,6 +108,20 @@ class MockitoAgentTest {
             interface Remote {
                 @Retry
                 default int call() { return 1; }
+            }
+
+            class Holder {
+                private final Runnable task;
+                private final Remote remote;
+
+                Holder(Runnable task, Remote remote) {
+                    this.task = task;
+                    this.remote = remote;
+                    doNothing().when(task).run();
+                }
+
+                @Checkpointed
+                int call() { task.run(); return remote.call(); }
             }
 
             @Checkpointed
@@ -215,7 +232,7 @@ class MockitoAgentTest {
 
         assertThat(Build.run(ChildJvm.java().command(arguments), folder))
                 .contains("real one:3", "stub once", "spy one:3", "field's class 2", "static null", "interface 0")
-                .contains("durable 0 1", "swapped two:3", "swapped six:3")
+                .contains("durable 0 1", "in the state 7", "swapped two:3", "swapped six:3")
                 .doesNotContain("ERROR", "REFUSED");
     }
 }

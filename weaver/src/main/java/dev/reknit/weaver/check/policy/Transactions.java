@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * surrounds all attempts and belongs to the caller's thread. Its annotation may be on the method, on an overridden
  * method, or on a class or interface, either directly or through a composed annotation.
  */
-final class Transactions {
+public final class Transactions {
     private static final Set<String> TRANSACTIONAL = Set.of(
             "Lorg/springframework/transaction/annotation/Transactional;",
             "Ljakarta/transaction/Transactional;",
@@ -126,6 +126,12 @@ final class Transactions {
      */
     static Optional<String> aroundAllAttempts(AnnotationUse annotationUse) {
         return writing(annotationUse, annotationUse.guarded()).filter(any -> !annotationUse.hasStarter());
+    }
+
+    /** Returns whether the guarded method is declared to run in a read-only transaction. */
+    public static boolean isReadOnly(AnnotationUse annotationUse) {
+        return around(annotationUse).isPresent()
+                && writing(annotationUse, annotationUse.guarded()).isEmpty();
     }
 
     private static Optional<String> writing(AnnotationUse annotationUse, MethodModel method) {

@@ -141,11 +141,14 @@ final class RetainedArguments {
         }
         return !isInFinalField
                 || found.isInterface()
-                || found.fields().stream().anyMatch(each -> State.has(each) && !isValue(each));
+                || found.fields().stream().anyMatch(each -> State.has(each) && !isValue(at, each));
     }
 
-    private static boolean isValue(FieldModel field) {
+    private static boolean isValue(AnnotationUse at, FieldModel field) {
+        Type type = Type.getType(field.descriptor());
         return field.isFinal()
-                && (field.descriptor().length() == 1 || field.descriptor().equals("Ljava/lang/String;"));
+                && (field.descriptor().length() == 1
+                        || field.descriptor().equals("Ljava/lang/String;")
+                        || (type.getSort() == Type.OBJECT && at.types().is(type.getInternalName(), "java/lang/Enum")));
     }
 }

@@ -438,6 +438,19 @@ final class DurableCases {
         private String host = "";
     }
 
+    static final class Symbol {
+        private final java.time.DayOfWeek expiry = java.time.DayOfWeek.FRIDAY;
+    }
+
+    @Checkpointed(recoverFinals = true)
+    static class WithValue {
+        private final Symbol symbol;
+
+        WithValue(Symbol symbol) {
+            this.symbol = symbol;
+        }
+    }
+
     @Checkpointed(recoverFinals = true)
     @Expect("warning: @Checkpointed: keeps in mailer a constructor argument, which recovery overwrites"
             + " with the saved state; mark the field @Ephemeral if it is a service, or create the object"

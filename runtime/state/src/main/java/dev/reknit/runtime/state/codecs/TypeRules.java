@@ -78,6 +78,7 @@ public final class TypeRules {
             java.util.logging.Logger java.lang.System$Logger org.slf4j.Logger org.slf4j.Marker
             org.apache.logging.log4j.Logger org.apache.commons.logging.Log org.jboss.logging.Logger
             org.springframework.beans.factory.BeanFactory org.springframework.beans.factory.ObjectProvider
+            org.mockito.invocation.MockHandler
             """);
         share(Reach.JDK, """
             java.util.concurrent.Executor java.util.concurrent.ThreadFactory
