@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies {@code Retry.on} to the first result of a blocking call, on the fast path. That predicate may count its calls
  * or read the result, so it must see each result once. If the call leaves the fast path, the decision is therefore kept
- * for its layer, which the same thread creates next. Thread-safe.
+ * for its layer, which the same thread asks next. Thread-safe.
  */
 final class FirstResults {
     private final ResultTest test;

@@ -43,9 +43,6 @@ final class RetryLayer implements Layer, CallTimeLimit {
 
     private int attempts;
 
-    /** The fast path's decision about the first result; null if it has made none, and after that attempt. */
-    private @Nullable ResultTest decided;
-
     /** Null unless the retries can pause, or the call awaits a recovery. */
     private final @Nullable CalleeFeedback feedback;
 
@@ -71,8 +68,6 @@ final class RetryLayer implements Layer, CallTimeLimit {
         this.policy = policy;
         this.run = run;
         this.feedback = policy.learnsFromCalls() ? new CalleeFeedback(policy, run) : null;
-        FirstResults firstResults = policy.firstResults();
-        this.decided = firstResults == null ? null : firstResults.take();
         // If the policy times calls, the fast path may have started the limit. The ticket identifies that timer.
         long startedTimer = policy.timesCalls() ? ticket : 0;
         this.limit = new RetryDeadline(run, policy.settings().maxDurationNanos(), startedTimer);
@@ -129,6 +124,8 @@ final class RetryLayer implements Layer, CallTimeLimit {
      * already ended the call, with its metrics and events.
      */
     private long decide() throws Throwable {
+        FirstResults firstResults = policy.firstResults();
+        ResultTest decided = firstResults == null ? null : firstResults.take();
         // Null unless the call is a workflow step, whose attempts are counted durably.
         DurableAttempts step = run.durableAttempts();
         if (step != null && step.isOver()) {
@@ -136,7 +133,7 @@ final class RetryLayer implements Layer, CallTimeLimit {
             return PASS;
         }
         attempts = (step == null ? attempts : step.failed()) + 1;
-        if (!checkOutcome()) {
+        if (!checkOutcome(decided)) {
             return PASS;
         }
         int countedFailures = feedback == null ? attempts : feedback.countFailure(attempts);
@@ -157,7 +154,7 @@ final class RetryLayer implements Layer, CallTimeLimit {
     }
 
     /** Checks that the outcome qualifies for a retry, and that the call may be repeated. */
-    private boolean checkOutcome() throws Throwable {
+    private boolean checkOutcome(@Nullable ResultTest decided) throws Throwable {
         // Under an annotation on the class, a nested call on the same object may have used up its retries on this
         // failure. It is not retried again here, and is marked for the next enclosing call.
         if (policy.wasGivenUpWithin(run)) {
@@ -166,7 +163,6 @@ final class RetryLayer implements Layer, CallTimeLimit {
             return false;
         }
         boolean qualifiesForRetry = policy.callsForRetry(run, decided);
-        decided = null;
         if (feedback != null) {
             feedback.attemptEnded(qualifiesForRetry);
         }
