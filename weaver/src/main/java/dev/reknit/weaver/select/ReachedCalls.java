@@ -1,8 +1,5 @@
 package dev.reknit.weaver.select;
 
-import net.bytebuddy.jar.asm.Opcodes;
-import dev.reknit.weaver.model.Origin;
-import java.util.function.Function;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.model.Application;
@@ -11,6 +8,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.Origin;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.select.QualifierLookup.Qualifiers;
@@ -19,6 +17,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,5 @@
 package dev.reknit.weaver.select;
 
-import java.util.function.Function;
-import java.util.Set;
 import dev.reknit.Classify;
 import dev.reknit.Ephemeral;
 import dev.reknit.FormerNames;
@@ -33,6 +31,8 @@ import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +98,13 @@ public final class Selection {
      */
     private @Nullable JournalChoice journal;
 
-    private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints, Function<String, Set<String>> subtypes) {
+    private Selection(
+            ClassModel type,
+            ClassIndex index,
+            Rules.ForClass rules,
+            Configured configured,
+            boolean hints,
+            Function<String, Set<String>> subtypes) {
         this.hints = hints;
         this.type = type;
         this.index = index;
@@ -120,7 +126,12 @@ public final class Selection {
      * @param subtypes returns the known direct subtypes of a type
      */
     public static ClassPlan select(
-            ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints, Function<String, Set<String>> subtypes) {
+            ClassModel type,
+            ClassIndex index,
+            Rules.ForClass rules,
+            Configured configured,
+            boolean hints,
+            Function<String, Set<String>> subtypes) {
         Selection selection = new Selection(type, index, rules, configured, hints, subtypes);
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
             selection.problems.addAll(selection.unapplied.ofGeneratedClass());

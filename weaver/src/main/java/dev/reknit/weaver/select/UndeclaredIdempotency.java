@@ -1,6 +1,5 @@
 package dev.reknit.weaver.select;
 
-import java.util.function.Function;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.DeferredWork;
@@ -18,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,8 @@ final class UndeclaredIdempotency {
     /** Created at the first search. */
     private @Nullable ReachedCalls calls;
 
-    UndeclaredIdempotency(ClassModel type, ClassIndex index, Configured configured, Function<String, Set<String>> subtypes) {
+    UndeclaredIdempotency(
+            ClassModel type, ClassIndex index, Configured configured, Function<String, Set<String>> subtypes) {
         this.subtypes = subtypes;
         this.type = type;
         this.index = index;

@@ -1,9 +1,9 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.HashSet;
