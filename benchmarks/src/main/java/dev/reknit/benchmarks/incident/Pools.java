@@ -1,5 +1,6 @@
 package dev.reknit.benchmarks.incident;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.benchmarks.incident.Incident.Kind;
@@ -18,12 +19,15 @@ final class Pools {
     private final List<Endpoint> members = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);
 
+    @Idempotent
     @Redundant(from = "members")
     private Endpoint failover;
 
+    @Idempotent
     @Redundant(from = "members", strategy = Strategy.ROUND_ROBIN)
     private Endpoint roundRobin;
 
+    @Idempotent
     @Redundant(from = "members", strategy = Strategy.LEAST_LOADED)
     private Endpoint leastLoaded;
 
