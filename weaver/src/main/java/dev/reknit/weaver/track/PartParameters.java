@@ -28,7 +28,8 @@ final class PartParameters {
 
     /**
      * Returns whether the state declares a type, one of its subtypes, or one of its supertypes. A type of the JDK, and
-     * one in a transient field, must match exactly. Its collections never do, since most are the input of the call, and may be large.
+     * one in a transient field, must match exactly. Its collections never do, since most are the input of the call, and
+     * may be large.
      */
     boolean includes(Type parameter) {
         String name = parameter.getInternalName();

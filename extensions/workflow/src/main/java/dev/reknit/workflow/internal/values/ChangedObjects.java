@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the execution whose step has first changed each object. Every execution of a body creates its data again, so
- * an object that two executions meet is a service. It already has the changes of the recorded steps, and a replay must
- * not make them a second time. Retains neither the objects nor the executions. Thread-safe.
+ * Remembers the execution whose step has first changed each object. Every execution of a body creates its data again,
+ * so an object that two executions meet is a service. It already has the changes of the recorded steps, and a replay
+ * must not make them a second time. Retains neither the objects nor the executions. Thread-safe.
  */
 final class ChangedObjects {
     private static final Map<Key, Reference<Object>> EXECUTIONS = new ConcurrentHashMap<>();

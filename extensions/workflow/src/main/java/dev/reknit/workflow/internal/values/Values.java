@@ -143,7 +143,9 @@ public final class Values {
         return (Object[]) Objects.requireNonNull(decode(bytes, 0, threadKeepsOrder.getAsBoolean(), existing));
     }
 
-    /** Encodes an array of encodings and numbers. Each encoding has been within the size limit, so the whole has none. */
+    /**
+     * Encodes an array of encodings and numbers. Each encoding has been within the size limit, so the whole has none.
+     */
     static byte[] pack(Object[] parts) {
         return PLAIN.write(parts, NONE_EXISTS, UnaryOperator.identity(), Integer.MAX_VALUE);
     }

@@ -280,7 +280,10 @@ public final class ConstructedObjects {
         return recoveredFinals == null ? List.of() : recoveredFinals.discarded();
     }
 
-    /** Returns the final fields that may be settings, since a constructor has given them another value than the saved one. */
+    /**
+     * Returns the final fields that may be settings, since a constructor has given them another value than the saved
+     * one.
+     */
     public List<Field> changed() {
         return recoveredFinals == null ? List.of() : recoveredFinals.changed();
     }

@@ -108,7 +108,9 @@ final class RecoveredFinals {
     /** The result of {@link #discarded()}. */
     private final Set<Field> discarded = new LinkedHashSet<>(0);
 
-    /** Whether a generated field leads to mutable objects, so that the final fields of any part may be generated too. */
+    /**
+     * Whether a generated field leads to mutable objects, so that the final fields of any part may be generated too.
+     */
     private boolean hasGeneratedParts;
 
     /** The immutable values that were assigned to fields which are not generated. {@link #changed} compares them. */

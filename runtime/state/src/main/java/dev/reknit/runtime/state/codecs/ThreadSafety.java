@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the objects of libraries that are written for several threads. Such an object has a lock, a synchronized
- * instance method or block, a volatile field or an ordered write; or its final fields lead to such an object, or to a concurrent class
- * of the JDK. Only final fields count, so that the answer for an object never changes. Thread-safe.
+ * instance method or block, a volatile field or an ordered write; or its final fields lead to such an object, or to a
+ * concurrent class of the JDK. Only final fields count, so that the answer for an object never changes. Thread-safe.
  */
 public final class ThreadSafety {
     /** Limits the search along final fields, which may form a cycle or a long list. */
