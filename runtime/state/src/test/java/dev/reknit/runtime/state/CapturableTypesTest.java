@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The verdict that a type's name gives on capturing it for a rollback agrees with what happens at run time. */
 class CapturableTypesTest {
     private static final List<String> FOREIGN =
-            List.of("org.slf4j.", "org.apache.", "org.jboss.", "org.springframework.");
+            List.of("org.slf4j.", "org.apache.", "org.jboss.", "org.mockito.", "org.springframework.");
 
     @ParameterizedTest
     @CsvSource({

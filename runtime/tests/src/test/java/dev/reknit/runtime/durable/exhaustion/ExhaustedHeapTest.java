@@ -13,15 +13,30 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The heap is really full for a while, and then free again. */
 @Tag("integration")
 class ExhaustedHeapTest {
     private static final String OPTIONS = "-Xmx16m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
+    /** Each call has its own JVM, since the store fails if its writer runs while the heap is full. */
+    @ParameterizedTest
+    @EnumSource
+    void callThatReturnsWithoutHeap_releasesItsLock(Kind kind, @TempDir Path folder) throws Exception {
+        Child.assertPasses(folder, OPTIONS, ReturningCall.class, kind);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void callThatThrowsWithoutHeap_releasesItsLock(Kind kind, @TempDir Path folder) throws Exception {
+        Child.assertPasses(folder, OPTIONS, ThrowingCall.class, kind);
+    }
+
     @Test
-    void callThatEndsWithoutHeap_releasesItsLock(@TempDir Path folder) throws Exception {
-        Child.assertPasses(folder, OPTIONS, Calls.class, "");
+    void largeCallThatEndsWithoutHeap_releasesItsLock(@TempDir Path folder) throws Exception {
+        Child.assertPasses(folder, OPTIONS, Rows.class, "");
     }
 
     @Test
@@ -52,45 +67,50 @@ class ExhaustedHeapTest {
         }
     }
 
-    static final class Calls {
-        private static final IllegalStateException DECLINED = new IllegalStateException("declined");
+    private static void checkVisit(Kind kind, Runnable end) {
+        Visits visits = new Visits("v");
+        Visits.visit(visits, kind, () -> {});
+        check(visits, () -> Visits.visit(visits, kind, end));
+    }
 
-        private Calls() {}
+    private static void check(Object object, Runnable call) {
+        try {
+            call.run();
+        } catch (RuntimeException | Error failed) {
+            // Either outcome is allowed.
+        }
+        Ballast.release();
+        require(!Visits.isLeftOpen(object), "left open");
+    }
+
+    static final class ReturningCall {
+        private ReturningCall() {}
 
         public static void main(String[] arguments) {
-            Child.run(() -> {
-                for (Kind kind : Kind.values()) {
-                    for (boolean fails : new boolean[] {false, true}) {
-                        Visits visits = new Visits(kind + " " + fails);
-                        Visits.visit(visits, kind, () -> {});
-                        Runnable end = () -> {
-                            Ballast.fill();
-                            if (fails) {
-                                throw DECLINED;
-                            }
-                        };
-                        check(visits, kind + ", fails: " + fails, () -> Visits.visit(visits, kind, end));
-                    }
-                }
-                Rows rows = new Rows();
-                Runnable fill = Ballast::fill;
-                check(rows, "a large call", () -> rows.add(20_000, fill));
-            });
+            Child.run(() -> checkVisit(Kind.valueOf(arguments[0]), Ballast::fill));
         }
+    }
 
-        private static void check(Object object, String what, Runnable call) {
-            try {
-                call.run();
-            } catch (RuntimeException | Error failed) {
-                // Either outcome is allowed.
-            }
-            Ballast.release();
-            require(!Visits.isLeftOpen(object), what + ": left open");
+    static final class ThrowingCall {
+        private ThrowingCall() {}
+
+        public static void main(String[] arguments) {
+            IllegalStateException declined = new IllegalStateException("declined");
+            Child.run(() -> checkVisit(Kind.valueOf(arguments[0]), () -> {
+                Ballast.fill();
+                throw declined;
+            }));
         }
     }
 
     static final class Rows {
         private final List<String> rows = new ArrayList<>();
+
+        public static void main(String[] arguments) {
+            Rows rows = new Rows();
+            Runnable fill = Ballast::fill;
+            Child.run(() -> check(rows, () -> rows.add(20_000, fill)));
+        }
 
         @Checkpointed
         void add(int count, Runnable then) {
