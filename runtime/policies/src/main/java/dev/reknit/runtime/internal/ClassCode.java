@@ -97,9 +97,9 @@ public final class ClassCode {
      */
     private record Constant(int tag, int first, int second) {}
 
-    private final DataInputStream in;
     private static final String ORDERED_WRITE = "putOrdered.+|put.+Volatile|setRelease|setVolatile|compareAnd.+";
 
+    private final DataInputStream in;
     private final Map<Integer, String> strings = new HashMap<>();
     private final Map<Integer, Constant> constants = new HashMap<>();
 
