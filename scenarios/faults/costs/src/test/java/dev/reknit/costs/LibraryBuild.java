@@ -33,15 +33,20 @@ final class LibraryBuild {
     /** The programs that make one small change in each call. */
     static final List<String> WORKLOADS = List.of("Jobs", "Exchange", "Routes");
 
-    static final List<String> LIBRARIES = List.of(
+    static final List<String> WORKLOAD_LIBRARIES = List.of(
             "org.quartz-scheduler:quartz",
             "exchange.core2:exchange-core",
             "exchange.core2:collections",
-            "org.jgrapht:jgrapht-core",
-            "org.jsoup:jsoup",
-            "com.google.guava:guava",
-            "org.apache.commons:commons-collections4",
-            "org.eclipse.collections:eclipse-collections");
+            "org.jgrapht:jgrapht-core");
+
+    static final List<String> LIBRARIES = Stream.concat(
+                    WORKLOAD_LIBRARIES.stream(),
+                    Stream.of(
+                            "org.jsoup:jsoup",
+                            "com.google.guava:guava",
+                            "org.apache.commons:commons-collections4",
+                            "org.eclipse.collections:eclipse-collections"))
+            .toList();
 
     private static final Path RESOURCES = Path.of("src/test/resources");
     private static final Pattern CREATED_TYPE = Pattern.compile("static (.+) create\\(");
@@ -54,7 +59,8 @@ final class LibraryBuild {
             .map(each -> Path.of(each).toAbsolutePath())
             .toList();
 
-    LibraryBuild(Path folder) throws IOException {
+    /** Compiles the workloads, and a checkpointed facade for each given subject. */
+    LibraryBuild(Path folder, List<String> subjects) throws IOException {
         this.folder = folder.toAbsolutePath();
         this.unwoven = Files.createDirectories(this.folder.resolve("unwoven"));
         List<String> arguments =
@@ -68,7 +74,7 @@ final class LibraryBuild {
         }
         arguments.add(Files.writeString(folder.resolve("Roads.java"), blockOfGuide("java jgrapht"))
                 .toString());
-        for (String each : SUBJECTS) {
+        for (String each : subjects) {
             arguments.add(writeFacade(each).toString());
         }
         if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)) != 0) {

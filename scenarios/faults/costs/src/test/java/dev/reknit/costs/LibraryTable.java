@@ -15,9 +15,9 @@ final class LibraryTable {
 
     /** Takes an empty folder. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        LibraryBuild build = new LibraryBuild(Path.of(arguments[0]));
+        LibraryBuild build = new LibraryBuild(Path.of(arguments[0]), /* subjects= */ List.of());
         Path copied = build.weave(List.of());
-        Path woven = build.weave(LibraryBuild.LIBRARIES);
+        Path woven = build.weave(LibraryBuild.WORKLOAD_LIBRARIES);
         for (String each : LibraryBuild.WORKLOADS) {
             print(each, "unwoven", build.measure(build.unwoven, List.of(each), SIZE, MILLIS));
             print(each, "copied", build.measure(copied, List.of(each), SIZE, MILLIS));

@@ -41,7 +41,7 @@ class WovenLibrariesTest {
 
     @BeforeAll
     void build(@TempDir Path folder) throws Exception {
-        build = new LibraryBuild(folder);
+        build = new LibraryBuild(folder, LibraryBuild.SUBJECTS);
         woven = build.weave(LibraryBuild.LIBRARIES);
         twin = build.runSubjects(build.classPath(build.unwoven), CALLS, SEED, /* isTwin= */ true);
     }
