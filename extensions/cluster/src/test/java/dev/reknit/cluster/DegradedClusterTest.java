@@ -179,6 +179,34 @@ class DegradedClusterTest {
         assertThat(cluster.object("c").put("bolt", 1)).isEqualTo(2);
     }
 
+    /** Until its successor commits an entry, the former leader has applied every committed one. */
+    @Test
+    void formerLeaderWhoseDiskHangs_staysUnhealthy() throws Exception {
+        cluster.end("c");
+        cluster.start("c", "timeout", "5s");
+        TestMember c = cluster.member("c");
+        c.awaitReady();
+        cluster.member("a").cluster().lead("c");
+        cluster.object("c").put("bolt", 1);
+        CompletableFuture<Void> disks = new CompletableFuture<>();
+        long last = c.node().committed() + 1;
+        delayFsync(c, disks, last);
+        delayFsync(cluster.member("a"), disks, last + 1);
+        delayFsync(cluster.member("b"), disks, last + 1);
+        try {
+            Stock stock = cluster.object("c");
+            assertThatThrownBy(() -> stock.put("bolt", 1)).isInstanceOf(OutcomeUnknownException.class);
+            Waiting.until(() -> !c.node().leads());
+            Waiting.pass(2_000); // Several polls of the members, but less than the timeout.
+
+            assertThat(c.cluster().isHealthy() || c.cluster().isReady()).isFalse();
+            assertThat(c.cluster().getProblem()).contains("Check its disk");
+        } finally {
+            disks.complete(null);
+        }
+        c.awaitReady();
+    }
+
     @Test
     void followerWhoseFsyncFails_isNoPartOfAMajority() throws Exception {
         cluster.end("b");
@@ -193,11 +221,18 @@ class DegradedClusterTest {
         assertThatThrownBy(() -> stock.put("bolt", 1)).isInstanceOf(OutcomeUnknownException.class);
     }
 
-    /** Ratis's log writer asks its state machine to flush before each fsync. */
     private static void delayFsync(TestMember member, CompletableFuture<Void> until) throws Exception {
+        delayFsync(member, until, 0);
+    }
+
+    /** Ratis's log writer asks its state machine to flush before each fsync. */
+    private static void delayFsync(TestMember member, CompletableFuture<Void> until, long fromIndex) throws Exception {
         member.interceptLogWriter(new BaseStateMachine() {
             @Override
             public CompletableFuture<Void> flush(long index) {
+                if (index < fromIndex) {
+                    return CompletableFuture.completedFuture(null);
+                }
                 until.exceptionally(failure -> null).join();
                 return until;
             }

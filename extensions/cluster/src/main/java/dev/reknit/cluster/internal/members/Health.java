@@ -53,10 +53,12 @@ public final class Health {
         boolean wasStalled = progress.isStalled();
         // A leader commits nothing before its own fsync, and its heartbeats prevent an election meanwhile.
         boolean blocksCommits = node.leads() && node.waitsForDisk();
+        // After it has resigned, it has applied all committed entries until its successor commits one.
+        boolean stillHangs = wasStalled && node.waitsForDisk();
         long applied = machine.applied().getIndex();
         progress.sample(
                 applied,
-                blocksCommits ? applied + 1 : Math.max(furthest, node.committed()),
+                blocksCommits || stillHangs ? applied + 1 : Math.max(furthest, node.committed()),
                 led ? furthest : Progress.UNKNOWN,
                 System.nanoTime());
         hangingCall = state.instances().hangingCall(tolerance.toNanos());
