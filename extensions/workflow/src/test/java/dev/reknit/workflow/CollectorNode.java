@@ -49,7 +49,7 @@ public final class CollectorNode {
         return IntStream.range(0, KEYS)
                         .allMatch(key ->
                                 runs.unread("collect", Integer.toString(key)).isEmpty())
-                && runs.counts().stream().allMatch(each -> each.state() == RunState.DONE);
+                && Workflows.runs().list(KEYS).stream().allMatch(each -> each.state() == RunState.DONE);
     }
 
     @Workflow(name = "collect", keep = "365d")
