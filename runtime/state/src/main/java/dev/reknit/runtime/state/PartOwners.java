@@ -21,6 +21,9 @@ public final class PartOwners {
     /** Null until a state has such a part. */
     private static volatile @Nullable Map<Object, Owners> all;
 
+    /** Whether any part has had the states of two durable objects as owners. */
+    private static volatile boolean isAnyMoved;
+
     /** The owners of a part. Adding one takes constant time, since all objects of a class may share a default value. */
     public record Owners(
             WeakReference<StateParts> newest, @Nullable Set<StateParts> former) {
@@ -28,6 +31,11 @@ public final class PartOwners {
             StateParts last = newest.get();
             if (last == null || newest == added.newest) {
                 return former == null ? added : new Owners(added.newest, former);
+            }
+            StateParts next = added.newest.get();
+            if (next != null && next.root() != last.root()) {
+                isAnyMoved = true;
+                last.gaveAway();
             }
             Set<StateParts> others = former != null
                     ? former
@@ -101,6 +109,27 @@ public final class PartOwners {
         for (StateParts owner : owners == null ? List.<StateParts>of() : owners.list()) {
             Object root = owner == null ? null : owner.root();
             if (root != null) {
+                roots.add(root);
+            }
+        }
+        return roots;
+    }
+
+    /**
+     * Returns the unlocked durable objects that may contain a part which has had several owners: the newest owner, and
+     * the former ones to which any part has returned.
+     */
+    public static List<Object> unlockedAfterMove(Object part) {
+        Map<Object, Owners> known = all;
+        Owners owners = known == null || !isAnyMoved ? null : known.get(part);
+        if (owners == null || owners.former == null) {
+            return List.of();
+        }
+        List<Object> roots = new ArrayList<>(0);
+        for (StateParts owner : owners.list()) {
+            boolean mayContain = owner != null && (owner == owners.newest.get() || owner.hasRegainedPart());
+            Object root = owner != null && mayContain ? owner.root() : null;
+            if (root != null && !InstanceLock.of(root).isHeldByCurrentThread()) {
                 roots.add(root);
             }
         }

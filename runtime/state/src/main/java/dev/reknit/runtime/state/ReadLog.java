@@ -85,6 +85,10 @@ public abstract class ReadLog {
             reads.use(object, root);
         } else if (HeldCollections.hidesSource(object) && PartOwners.newest(object) == null) {
             reads.useCollectionsIn(object, log);
+        } else {
+            for (Object each : PartOwners.unlockedAfterMove(object)) { // A locked owner may have given the part away.
+                reads.use(object, each);
+            }
         }
     }
 

@@ -119,6 +119,14 @@ public abstract class StateParts {
      */
     protected void watch(Object part) {}
 
+    /** Called by any thread when another durable object has acquired an {@linkplain #own owned} part of this state. */
+    protected void gaveAway() {}
+
+    /** Returns whether a part that this state has given away may have returned, which does not renew its owner. */
+    protected boolean hasRegainedPart() {
+        return false;
+    }
+
     // ---- membership
 
     /** Whether an object is known to be a part of any of several states. */
@@ -272,11 +280,14 @@ public abstract class StateParts {
         return PartOwners.roots(part);
     }
 
-    /** Returns the durable objects that may {@linkplain #own own} a part; none if this thread has locked one. */
+    /** Returns the durable objects that may {@linkplain #own own} a part, and that this thread has not locked. */
     public static List<Object> unlockedOwners(Object part) {
-        return PartOwners.unlocked(part).stream()
-                .flatMap(each -> Stream.ofNullable(each.root()))
-                .toList();
+        List<StateParts> owners = PartOwners.unlocked(part);
+        return owners.isEmpty()
+                ? PartOwners.unlockedAfterMove(part)
+                : owners.stream()
+                        .flatMap(each -> Stream.ofNullable(each.root()))
+                        .toList();
     }
 
     /** Returns the map of the parts in use without the lock, and creates it on first use. Any thread may call this. */

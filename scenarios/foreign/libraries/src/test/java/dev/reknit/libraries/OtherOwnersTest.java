@@ -121,6 +121,66 @@ class OtherOwnersTest {
         assertThat(project.run(MAIN)).isEqualTo(live);
     }
 
+    /** A former owner still knows the part, and a part that returns is not new to its owner. */
+    @ParameterizedTest
+    @MethodSource("dev.reknit.libraries.RemediesTest#ways")
+    void changeOfAMovedPart_survivesAKill_whicheverOwnerIsLocked(Way way, @TempDir Path folder) throws Exception {
+        Project project = new Project(way, folder).unverified().module(ORDER).module("""
+                package com.acme;
+                import java.util.function.BiConsumer;
+                import org.parts.Order;
+                public class Main {
+                    static boolean changes;
+                    @Atomic static void move(Shop from, Shop to) { to.put(from.take()); }
+                    @Atomic static void pay(Shop locked, Order order) { order.pay(); }
+                    static void moved(String call, BiConsumer<Shop, Order> pay, int moves, int locked, boolean inBox) {
+                        String name = call + " " + moves + " " + locked + " " + inBox;
+                        Shop[] shops = {new Shop(name + 0), new Shop(name + 1)};
+                        if (changes) {
+                            Order order = shops[0].fill(inBox);
+                            shops[1].fill(inBox);
+                            for (int i = 0; i < moves; i++) move(shops[i % 2], shops[1 - i % 2]);
+                            pay.accept(shops[locked], order);
+                        }
+                        System.out.println(name + " " + shops[moves % 2].last().paid);
+                    }
+                    public static void main(String[] arguments) {
+                        changes = arguments.length > 0;
+                        for (int moves = 1; moves <= 3; moves++) {
+                            for (int each = 0; each < 4; each++) {
+                                moved("atomic", Main::pay, moves, each % 2, each > 1);
+                                moved("journaled", Shop::pay, moves, each % 2, each > 1);
+                            }
+                        }
+                        Runtime.getRuntime().halt(0);
+                    }
+                }
+                class Box { private final Order order = new Order(); Order order() { return order; } }
+                @Checkpointed class Shop {
+                    @Key final String name;
+                    private final List<Object> stock = new ArrayList<>();
+                    private Box declaresTheTypesInStock;
+                    Shop(String name) { this.name = name; }
+                    @Journaled Order fill(boolean inBox) {
+                        for (int i = 0; i < 1500; i++) stock.add(inBox ? new Box() : new Order());
+                        return last();
+                    }
+                    @Journaled Object take() { return stock.remove(stock.size() - 1); }
+                    @Journaled void put(Object part) { stock.add(part); }
+                    @Journaled void pay(Order order) { order.pay(); }
+                    Order last() {
+                        Object part = stock.get(stock.size() - 1);
+                        return part instanceof Box box ? box.order() : (Order) part;
+                    }
+                }
+                """);
+
+        var live = project.run(MAIN, "change");
+
+        assertThat(live).hasSize(24).allMatch(each -> each.endsWith(" 1"));
+        assertThat(project.run(MAIN)).isEqualTo(live);
+    }
+
     /** The agent copies these objects instead of tracking them, since their fields are not private. */
     @ParameterizedTest
     @MethodSource("dev.reknit.libraries.RemediesTest#ways")

@@ -5,6 +5,7 @@ import dev.reknit.runtime.journal.commands.JournalGate.JournaledCall;
 import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.PartOwners;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoGroup;
@@ -279,7 +280,9 @@ public final class CallChanges implements ChangedObjects {
             metForeign |= marked.reknit$mark() != 0 && !table.changeTracker().keeps(marked);
         } else {
             // Without a mark, it can have another owner only if some state has registered itself as one.
-            metForeign |= StateParts.isAnyOwned() && !table.isKnown(object);
+            metForeign |= StateParts.isAnyOwned()
+                    && (!table.isKnown(object)
+                            || !PartOwners.unlockedAfterMove(object).isEmpty());
         }
     }
 

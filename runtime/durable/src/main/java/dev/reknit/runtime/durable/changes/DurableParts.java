@@ -69,6 +69,16 @@ final class DurableParts extends StateParts {
     }
 
     @Override
+    protected void gaveAway() {
+        table.departures().watch(this);
+    }
+
+    @Override
+    protected boolean hasRegainedPart() {
+        return table.departures().hasAnyReturned();
+    }
+
+    @Override
     public boolean isBackground(Thread thread) {
         return thread instanceof IoThread;
     }

@@ -8,6 +8,7 @@ import dev.reknit.runtime.journal.records.JournaledMethod;
 import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.PartOwners;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.IoThread;
@@ -114,10 +115,8 @@ final class OtherOwners {
         OtherOwners owners =
                 new OtherOwners(log, each -> each.log().awaitCall(each.log().last(), method));
         for (Object part : WrittenObjects.since(log, from)) {
-            if (own.table().isKnown(part)) {
-                continue;
-            }
-            for (Object root : ownersOf(part)) {
+            // The called object also knows the parts that it has given away.
+            for (Object root : own.table().isKnown(part) ? PartOwners.unlockedAfterMove(part) : ownersOf(part)) {
                 CommitTarget target = savingTarget(root);
                 if (target != null) {
                     owners.deferOrReport(target, part);

@@ -121,6 +121,8 @@ public final class ObjectTable extends Numbers {
     /** The newly numbered objects that other graphs may still contain, until {@link #takeForeign}. */
     private List<Object> sharedWithOthers = new ArrayList<>(0);
 
+    private final Departures departures = new Departures();
+
     /** The hash of the values that journaled calls write; null until the first journaled call. */
     private @Nullable WrittenHash writtenHash;
 
@@ -219,6 +221,10 @@ public final class ObjectTable extends Numbers {
         return classes;
     }
 
+    public Departures departures() {
+        return departures;
+    }
+
     /** Returns the scratch encoder that compares objects with their saved bytes. */
     public TrialEncoding trial() {
         return trial;
@@ -294,6 +300,9 @@ public final class ObjectTable extends Numbers {
     @Override
     public long findOrAdd(Object object) {
         long number = number(object);
+        if (number != 0) {
+            departures.referred(object);
+        }
         // In a shared store, a part may return to a former owner, which still has its number.
         if (gathersReferred
                 && number != 0
