@@ -3,15 +3,12 @@ package dev.reknit.workflow;
 import dev.reknit.Key;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
-import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.operator.Operations;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
 
 /** A process that sends the events of its input on four threads, to runs that end after at most three events. */
 public final class CollectorNode {
@@ -39,17 +36,9 @@ public final class CollectorNode {
                 Workflows.runs().inState(RunState.DONE).delete();
                 Workflows.start(() -> collect(key));
             }
-            default -> StoreFixture.until(CollectorNode::isIdle);
+            default -> IdleRuns.await("collect", KEYS);
         }
         System.out.println("> " + command[0] + " " + event);
-    }
-
-    private static boolean isIdle() {
-        Operations runs = new Operations(Engines.stores().get("default"));
-        return IntStream.range(0, KEYS)
-                        .allMatch(key ->
-                                runs.unread("collect", Integer.toString(key)).isEmpty())
-                && Workflows.runs().list(KEYS).stream().allMatch(each -> each.state() == RunState.DONE);
     }
 
     @Workflow(name = "collect", keep = "365d")
