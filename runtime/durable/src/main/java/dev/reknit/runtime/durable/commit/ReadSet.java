@@ -69,7 +69,7 @@ public final class ReadSet extends ReadLog {
     // These three are replaced at their first entry, because most calls have none.
     private Map<InstanceLock, Read> reads = Collections.emptyMap();
     private Map<Object, BooleanSupplier> missing = Collections.emptyMap();
-    private Set<Object> formerParts = Collections.emptySet();
+    private Map<Object, Object> formerOwners = Collections.emptyMap();
 
     // The owners of the last parts that were used, which spare the lookup for their further parts.
     private @Nullable ChangeTracker readOwner;
@@ -277,6 +277,23 @@ public final class ReadSet extends ReadLog {
             }
         } else {
             lockOwner(object, unlockedOwner(object));
+            if (ChangeTracker.isShared(object)) {
+                lockOwnersAfterReturn(object);
+            }
+        }
+    }
+
+    /** The mark of a part that has returned to a former owner still names the object from which it came. */
+    private void lockOwnersAfterReturn(Marked part) {
+        for (ChangeTracker each : ChangeTracker.sharing(part)) {
+            CommitView owner = CommitView.of(each);
+            if (owner != null
+                    && owner.table().departures().hasAnyReturned()
+                    && !owner.isClosed()
+                    && !owner.object().isMovable()
+                    && !owner.object().lock().isHeldByCurrentThread()) {
+                lockForHeldPart(part, owner.object());
+            }
         }
     }
 
@@ -351,7 +368,7 @@ public final class ReadSet extends ReadLog {
     }
 
     private boolean hasLeft(Object part, Object owner, int maxVisits) {
-        if (formerParts.contains(part)) {
+        if (formerOwners.get(part) == owner) {
             return true;
         }
         Set<Object> wanted = newIdentitySet();
@@ -359,10 +376,10 @@ public final class ReadSet extends ReadLog {
         if (mayContain(owner, wanted, maxVisits)) {
             return false;
         }
-        if (formerParts.isEmpty()) {
-            formerParts = newIdentitySet();
+        if (formerOwners.isEmpty()) {
+            formerOwners = new IdentityHashMap<>(2);
         }
-        formerParts.add(part);
+        formerOwners.put(part, owner);
         return true;
     }
 

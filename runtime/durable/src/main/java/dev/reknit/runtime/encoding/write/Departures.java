@@ -13,14 +13,18 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Departures {
+    private final ChangeTracker tracker;
+
     /** The graph's state; null until another state has acquired one of its unwoven parts. */
     private volatile @Nullable StateParts state;
 
     private volatile boolean hasAnyReturned;
 
-    Departures() {}
+    Departures(ChangeTracker tracker) {
+        this.tracker = tracker;
+    }
 
-    /** Begins to look for returning parts. */
+    /** Begins to look for unwoven parts that return. A woven one shows its return by its mark. */
     public void watch(StateParts own) {
         state = own;
     }
@@ -33,12 +37,11 @@ public final class Departures {
     /** Called when an encoding refers to a part that has a number already. */
     void referred(Object part) {
         StateParts own = state;
-        if (own == null || hasAnyReturned) {
-            return;
-        }
         if (part instanceof Marked marked) {
-            hasAnyReturned = ChangeTracker.isShared(marked);
-        } else {
+            if (ChangeTracker.isShared(marked) && (own != null || !tracker.keeps(marked))) {
+                hasAnyReturned = true;
+            }
+        } else if (own != null && !hasAnyReturned) {
             StateParts newest = PartOwners.newest(part);
             hasAnyReturned = newest != null && newest != own;
         }

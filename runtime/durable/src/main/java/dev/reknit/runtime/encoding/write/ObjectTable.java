@@ -121,7 +121,7 @@ public final class ObjectTable extends Numbers {
     /** The newly numbered objects that other graphs may still contain, until {@link #takeForeign}. */
     private List<Object> sharedWithOthers = new ArrayList<>(0);
 
-    private final Departures departures = new Departures();
+    private final Departures departures;
 
     /** The hash of the values that journaled calls write; null until the first journaled call. */
     private @Nullable WrittenHash writtenHash;
@@ -190,6 +190,7 @@ public final class ObjectTable extends Numbers {
     /** Creates an empty table that reports writes to a listener. */
     public ObjectTable(Listener listener) {
         changeTracker = new TableChangeTracker(listener);
+        departures = new Departures(changeTracker);
     }
 
     /** Creates a read-only table, which changes no marks, for a graph that another table owns. */

@@ -208,6 +208,25 @@ class AtomicPartsTest {
         }
     }
 
+    /** The part's mark still names the other room. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void partThatHasReturned_locksItsOwner(boolean locksFormerOwner) {
+        World before = new World(disk);
+        Room one = new Room("one");
+        Room other = new Room("other");
+        Item item = one.add();
+        Checkpoints.checkpoint(one);
+        move(item, one, other);
+        move(item, other, one);
+        raise(locksFormerOwner ? other : new Room("third"), item);
+        before.crash(disk, 0);
+        try (World after = new World(disk)) {
+            assertThat(new Room("one").count()).isEqualTo(1);
+            assertThat(new Room("other").count()).isZero();
+        }
+    }
+
     @Test
     void partThatBecomesShared_isRejectedAtThatPoint() {
         try (World world = new World(disk)) {
