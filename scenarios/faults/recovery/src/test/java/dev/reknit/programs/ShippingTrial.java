@@ -174,6 +174,9 @@ final class ShippingTrial {
         String other = depot((number + 1) % size.depots);
         int value = 1 + random.nextInt(100);
         Shipping.Batch batch = Shipping.Batch.values()[random.nextInt(Shipping.Batch.values().length)];
+        if (batch == Shipping.Batch.ATOMIC_EACH && twin.describe(depot).startsWith("{}")) {
+            return; // The depot has no parcel, so there is no call that could fail.
+        }
         assertThatThrownBy(() -> program.declareAll(batch, depot, other, value, true))
                 .hasMessage("as drawn");
         program.declareAll(batch, depot, other, value, false);
