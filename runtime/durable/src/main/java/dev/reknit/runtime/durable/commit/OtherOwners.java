@@ -155,12 +155,22 @@ final class OtherOwners {
         return !mayBeFromGetter;
     }
 
-    /** Returns the durable object that a part's mark leads to, or else the part's registered owners. */
+    /**
+     * Returns the durable objects that a part's mark leads to, or else the part's registered owners. After a move, the
+     * mark may name the former owner, and the present one is then a sharer.
+     */
     private static List<Object> ownersOf(Object part) {
-        ChangeTracker tracker = ChangeTracker.of(part);
-        CommitView state = tracker == null ? null : CommitView.of(tracker);
-        Object root = state == null ? null : state.object().object();
-        return root == null ? StateParts.unlockedOwners(part) : List.of(root);
+        List<@Nullable ChangeTracker> trackers = new ArrayList<>(ChangeTracker.sharing(part));
+        trackers.add(ChangeTracker.of(part));
+        List<Object> roots = new ArrayList<>(1);
+        for (ChangeTracker each : trackers) {
+            CommitView state = each == null ? null : CommitView.of(each);
+            Object root = state == null ? null : state.object().object();
+            if (root != null) {
+                roots.add(root);
+            }
+        }
+        return roots.isEmpty() ? StateParts.unlockedOwners(part) : roots;
     }
 
     /** Returns the commit target of a durable object; null if it has none, or its changes are not saved. */

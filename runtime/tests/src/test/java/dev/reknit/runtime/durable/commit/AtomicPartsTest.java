@@ -50,6 +50,11 @@ class AtomicPartsTest {
             items.add(item);
         }
 
+        @Journaled
+        void raiseForeign(Item item) {
+            item.count++;
+        }
+
         void put(Item item) {
             items.add(item);
         }
@@ -224,6 +229,26 @@ class AtomicPartsTest {
         try (World after = new World(disk)) {
             assertThat(new Room("one").count()).isEqualTo(1);
             assertThat(new Room("other").count()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void partThatHasReturned_isSavedAfterAJournaledCallOnAnotherObject(boolean releasesFormerOwner) {
+        World before = new World(disk);
+        Room one = new Room("one");
+        Room other = new Room("other");
+        Item item = one.add();
+        Checkpoints.checkpoint(one);
+        move(item, one, other);
+        move(item, other, one);
+        if (releasesFormerOwner) {
+            Checkpoints.release(other);
+        }
+        new Room("third").raiseForeign(item);
+        before.crash(disk, 0);
+        try (World after = new World(disk)) {
+            assertThat(new Room("one").count()).isEqualTo(1);
         }
     }
 
