@@ -617,7 +617,7 @@ public abstract class ChangeTracker {
     }
 
     /** Returns the sharers of an object, and then its owner. */
-    static List<ChangeTracker> sharersAndOwner(Object part) {
+    public static List<ChangeTracker> sharersAndOwner(Object part) {
         synchronized (markLock(part)) {
             List<ChangeTracker> all = new ArrayList<>(part instanceof Marked ? sharing(part) : Sharers.of(part));
             ChangeTracker owner = of(part);

@@ -160,11 +160,10 @@ final class OtherOwners {
      * mark may name the former owner, and the present one is then a sharer.
      */
     private static List<Object> ownersOf(Object part) {
-        List<@Nullable ChangeTracker> trackers = new ArrayList<>(ChangeTracker.sharing(part));
-        trackers.add(ChangeTracker.of(part));
+        List<ChangeTracker> trackers = part instanceof Marked ? ChangeTracker.sharersAndOwner(part) : List.of();
         List<Object> roots = new ArrayList<>(1);
         for (ChangeTracker each : trackers) {
-            CommitView state = each == null ? null : CommitView.of(each);
+            CommitView state = CommitView.of(each);
             Object root = state == null ? null : state.object().object();
             if (root != null) {
                 roots.add(root);
