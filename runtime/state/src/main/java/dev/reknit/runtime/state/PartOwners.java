@@ -21,7 +21,7 @@ public final class PartOwners {
     /** Null until a state has such a part. */
     private static volatile @Nullable Map<Object, Owners> all;
 
-    /** Whether any part has had the states of two durable objects as owners. */
+    /** Whether any part has had the states of two durable objects as owners. Spares most programs a lookup. */
     private static volatile boolean isAnyMoved;
 
     /** The owners of a part. Adding one takes constant time, since all objects of a class may share a default value. */
@@ -35,7 +35,6 @@ public final class PartOwners {
             StateParts next = added.newest.get();
             if (next != null && next.root() != last.root()) {
                 isAnyMoved = true;
-                last.gaveAway();
             }
             Set<StateParts> others = former != null
                     ? former
@@ -85,6 +84,16 @@ public final class PartOwners {
         return owners == null ? null : owners.newest.get();
     }
 
+    /** Returns whether a woven or unwoven part may have had several durable objects as owners. */
+    public static boolean mayHaveMoved(Object part) {
+        if (part instanceof Marked marked) {
+            return ChangeTracker.isShared(marked);
+        }
+        Map<Object, Owners> known = all;
+        Owners owners = known == null || !isAnyMoved ? null : known.get(part);
+        return owners != null && owners.former != null;
+    }
+
     /** Returns whether a part is registered, and all its owners that still exist are states of one durable object. */
     public static boolean isOnlyIn(Object part, @Nullable Object root) {
         Map<Object, Owners> known = all;
@@ -109,27 +118,6 @@ public final class PartOwners {
         for (StateParts owner : owners == null ? List.<StateParts>of() : owners.list()) {
             Object root = owner == null ? null : owner.root();
             if (root != null) {
-                roots.add(root);
-            }
-        }
-        return roots;
-    }
-
-    /**
-     * Returns the unlocked durable objects that may contain a part which has had several owners: the newest owner, and
-     * the former ones to which any part has returned.
-     */
-    public static List<Object> unlockedAfterMove(Object part) {
-        Map<Object, Owners> known = all;
-        Owners owners = known == null || !isAnyMoved ? null : known.get(part);
-        if (owners == null || owners.former == null) {
-            return List.of();
-        }
-        List<Object> roots = new ArrayList<>(0);
-        for (StateParts owner : owners.list()) {
-            boolean mayContain = owner != null && (owner == owners.newest.get() || owner.hasRegainedPart());
-            Object root = owner != null && mayContain ? owner.root() : null;
-            if (root != null && !InstanceLock.of(root).isHeldByCurrentThread()) {
                 roots.add(root);
             }
         }

@@ -85,9 +85,11 @@ public abstract class ReadLog {
             reads.use(object, root);
         } else if (HeldCollections.hidesSource(object) && PartOwners.newest(object) == null) {
             reads.useCollectionsIn(object, log);
-        } else {
-            for (Object each : PartOwners.unlockedAfterMove(object)) { // A locked owner may have given the part away.
-                reads.use(object, each);
+        } else if (PartOwners.mayHaveMoved(object)) { // A locked owner may have given the part away.
+            StateParts newest = PartOwners.newest(object);
+            Object receiver = newest == null ? null : newest.root();
+            if (receiver != null && !InstanceLock.of(receiver).isHeldByCurrentThread()) {
+                reads.use(object, receiver);
             }
         }
     }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,14 +117,6 @@ public abstract class StateParts {
      * call on another object has changed or restored the part. Needs no lock.
      */
     protected void watch(Object part) {}
-
-    /** Called by any thread when another durable object has acquired an {@linkplain #own owned} part of this state. */
-    protected void gaveAway() {}
-
-    /** Returns whether a part that this state has given away may have returned, which does not renew its owner. */
-    protected boolean hasRegainedPart() {
-        return false;
-    }
 
     // ---- membership
 
@@ -278,16 +269,6 @@ public abstract class StateParts {
     /** Returns the durable objects that {@linkplain #own own} a part, or once did. */
     public static List<Object> owners(Object part) {
         return PartOwners.roots(part);
-    }
-
-    /** Returns the durable objects that may {@linkplain #own own} a part, and that this thread has not locked. */
-    public static List<Object> unlockedOwners(Object part) {
-        List<StateParts> owners = PartOwners.unlocked(part);
-        return owners.isEmpty()
-                ? PartOwners.unlockedAfterMove(part)
-                : owners.stream()
-                        .flatMap(each -> Stream.ofNullable(each.root()))
-                        .toList();
     }
 
     /** Returns the map of the parts in use without the lock, and creates it on first use. Any thread may call this. */

@@ -121,64 +121,83 @@ class OtherOwnersTest {
         assertThat(project.run(MAIN)).isEqualTo(live);
     }
 
-    /** A former owner still knows the part, and a part that returns is not new to its owner. */
+    /**
+     * A former owner still knows the part, and a part that returns is not new to its owner. If a move also replaces the
+     * order in a box, both shops encode the new order. A large shop is not searched for the part.
+     */
     @ParameterizedTest
     @MethodSource("dev.reknit.libraries.RemediesTest#ways")
     void changeOfAMovedPart_survivesAKill_whicheverOwnerIsLocked(Way way, @TempDir Path folder) throws Exception {
         Project project = new Project(way, folder).unverified().module(ORDER).module("""
                 package com.acme;
-                import java.util.function.BiConsumer;
                 import org.parts.Order;
                 public class Main {
                     static boolean changes;
-                    @Atomic static void move(Shop from, Shop to) { to.put(from.take()); }
-                    @Atomic static void pay(Shop locked, Order order) { order.pay(); }
-                    static void moved(String call, BiConsumer<Shop, Order> pay, int moves, int locked, boolean inBox) {
-                        String name = call + " " + moves + " " + locked + " " + inBox;
+                    @Atomic static void move(Shop from, Shop to, boolean renews) {
+                        Object part = from.take();
+                        to.put(part);
+                        if (renews) ((Box) part).renew();
+                    }
+                    @Atomic static void moveBack(Shop to, Shop from, boolean renews) { move(from, to, renews); }
+                    @Atomic static void pay(Shop locked, Object order) { Shop.settle(order); }
+                    static void moved(boolean isAtomic, boolean isWoven, int stock, int moves, int locked, String kind) {
+                        String name = List.of(isAtomic, isWoven, stock, moves, locked, kind).toString();
                         Shop[] shops = {new Shop(name + 0), new Shop(name + 1)};
                         if (changes) {
-                            Order order = shops[0].fill(inBox);
-                            shops[1].fill(inBox);
-                            for (int i = 0; i < moves; i++) move(shops[i % 2], shops[1 - i % 2]);
-                            pay.accept(shops[locked], order);
+                            for (Shop each : shops) each.fill(stock, isWoven, !kind.equals("bare"));
+                            for (int i = 0; i < moves; i++) {
+                                boolean renews = kind.startsWith("renewed") && i == moves - 1;
+                                if (kind.endsWith("backwards")) moveBack(shops[1 - i % 2], shops[i % 2], renews);
+                                else move(shops[i % 2], shops[1 - i % 2], renews);
+                            }
+                            Object order = shops[moves % 2].last();
+                            if (isAtomic) pay(shops[locked], order);
+                            else shops[locked].pay(order);
                         }
-                        System.out.println(name + " " + shops[moves % 2].last().paid);
+                        Object order = shops[moves % 2].last();
+                        System.out.println(name + " " + (order instanceof Bill bill ? bill.paid() : ((Order) order).paid));
                     }
                     public static void main(String[] arguments) {
                         changes = arguments.length > 0;
-                        for (int moves = 1; moves <= 3; moves++) {
-                            for (int each = 0; each < 4; each++) {
-                                moved("atomic", Main::pay, moves, each % 2, each > 1);
-                                moved("journaled", Shop::pay, moves, each % 2, each > 1);
+                        for (String kind : List.of("bare", "boxed", "renewed", "renewed backwards")) {
+                            for (int each = 0; each < 48; each++) {
+                                moved((each & 1) == 0, (each & 2) == 0, (each & 4) == 0 ? 2 : 1100, 1 + each / 16, each / 8 % 2, kind);
                             }
                         }
                         Runtime.getRuntime().halt(0);
                     }
                 }
-                class Box { private final Order order = new Order(); Order order() { return order; } }
+                class Bill { private int paid; void pay() { paid++; } int paid() { return paid; } }
+                class Box {
+                    private Bill bill;
+                    private Order order;
+                    Box(boolean isWoven) { if (isWoven) bill = new Bill(); else order = new Order(); }
+                    void renew() { if (bill != null) bill = new Bill(); else order = new Order(); }
+                    Object order() { return bill != null ? bill : order; }
+                }
                 @Checkpointed class Shop {
                     @Key final String name;
                     private final List<Object> stock = new ArrayList<>();
                     private Box declaresTheTypesInStock;
                     Shop(String name) { this.name = name; }
-                    @Journaled Order fill(boolean inBox) {
-                        for (int i = 0; i < 1500; i++) stock.add(inBox ? new Box() : new Order());
-                        return last();
+                    static void settle(Object order) { if (order instanceof Bill bill) bill.pay(); else ((Order) order).pay(); }
+                    @Journaled void fill(int count, boolean isWoven, boolean inBox) {
+                        for (int i = 0; i < count; i++) stock.add(inBox ? new Box(isWoven) : new Box(isWoven).order());
                     }
                     @Journaled Object take() { return stock.remove(stock.size() - 1); }
                     @Journaled void put(Object part) { stock.add(part); }
-                    @Journaled void pay(Order order) { order.pay(); }
-                    Order last() {
+                    @Journaled void pay(Object order) { settle(order); }
+                    Object last() {
                         Object part = stock.get(stock.size() - 1);
-                        return part instanceof Box box ? box.order() : (Order) part;
+                        return part instanceof Box box ? box.order() : part;
                     }
                 }
                 """);
 
         var live = project.run(MAIN, "change");
 
-        assertThat(live).hasSize(24).allMatch(each -> each.endsWith(" 1"));
-        assertThat(project.run(MAIN)).isEqualTo(live);
+        assertThat(live).hasSize(192).allMatch(each -> each.endsWith(" 1"));
+        assertThat(project.run(MAIN)).containsExactlyInAnyOrderElementsOf(live);
     }
 
     /** The agent copies these objects instead of tracking them, since their fields are not private. */

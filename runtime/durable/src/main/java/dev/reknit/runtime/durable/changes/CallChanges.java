@@ -277,12 +277,11 @@ public final class CallChanges implements ChangedObjects {
     /** Sets {@link #metForeign} if an object may belong to another durable object. */
     private void noteIfForeign(Object object) {
         if (object instanceof Marked marked) {
-            metForeign |= marked.reknit$mark() != 0 && !table.changeTracker().keeps(marked);
+            metForeign |= marked.reknit$mark() != 0
+                    && (!table.changeTracker().keeps(marked) || ChangeTracker.isShared(marked));
         } else {
             // Without a mark, it can have another owner only if some state has registered itself as one.
-            metForeign |= StateParts.isAnyOwned()
-                    && (!table.isKnown(object)
-                            || !PartOwners.unlockedAfterMove(object).isEmpty());
+            metForeign |= StateParts.isAnyOwned() && (!table.isKnown(object) || PartOwners.mayHaveMoved(object));
         }
     }
 

@@ -69,16 +69,6 @@ final class DurableParts extends StateParts {
     }
 
     @Override
-    protected void gaveAway() {
-        table.departures().watch(this);
-    }
-
-    @Override
-    protected boolean hasRegainedPart() {
-        return table.departures().hasAnyReturned();
-    }
-
-    @Override
     public boolean isBackground(Thread thread) {
         return thread instanceof IoThread;
     }

@@ -5,7 +5,6 @@ import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.journal.records.JournaledMethod;
-import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.PartOwners;
@@ -48,6 +47,7 @@ final class OtherOwners {
     private static final int MAX_WAITS = 100;
 
     private final UndoLog log;
+    private final PossibleOwners possible = new PossibleOwners();
 
     /** Waits for the records of an owner after it has committed. */
     private final Consumer<ObjectContext> await;
@@ -72,7 +72,10 @@ final class OtherOwners {
                 log, each -> each.store().storage().awaitDurable(each.log().last()));
         List<Object> savedSeparately = new ArrayList<>();
         for (Object part : WrittenObjects.since(log, 0)) {
-            for (Object root : StateParts.unlockedOwners(part)) {
+            if (part instanceof Marked) { // Its owner was locked before the change.
+                continue;
+            }
+            for (Object root : owners.possible.unlocked(part)) {
                 CommitTarget target = savingTarget(root);
                 boolean isSavedSeparately = target != null && owners.lockOrLeaveToOwner(unit, root, target, part);
                 if (isSavedSeparately) {
@@ -116,7 +119,10 @@ final class OtherOwners {
                 new OtherOwners(log, each -> each.log().awaitCall(each.log().last(), method));
         for (Object part : WrittenObjects.since(log, from)) {
             // The called object also knows the parts that it has given away.
-            for (Object root : own.table().isKnown(part) ? PartOwners.unlockedAfterMove(part) : ownersOf(part)) {
+            if (own.table().isKnown(part) && !PartOwners.mayHaveMoved(part)) {
+                continue;
+            }
+            for (Object root : owners.possible.unlocked(part)) {
                 CommitTarget target = savingTarget(root);
                 if (target != null) {
                     owners.deferOrReport(target, part);
@@ -128,7 +134,7 @@ final class OtherOwners {
     /** Handles one owner of a part that a journaled call has changed. */
     private void deferOrReport(CommitTarget target, Object part) {
         ObjectContext owner = target.calls().object();
-        if (isLeftToOwnCall(owner, part) || owner.lock().isHeldByCurrentThread()) {
+        if (isLeftToOwnCall(owner, part)) {
             return;
         }
         if (isOnlyCopy(owner)) {
@@ -153,23 +159,6 @@ final class OtherOwners {
                 && owner.hasUncompensatedChanges() // A nested call on it was not journaled.
                 && !owner.type().methods().isEmpty(); // It has journaled methods.
         return !mayBeFromGetter;
-    }
-
-    /**
-     * Returns the durable objects that a part's mark leads to, or else the part's registered owners. After a move, the
-     * mark may name the former owner, and the present one is then a sharer.
-     */
-    private static List<Object> ownersOf(Object part) {
-        List<ChangeTracker> trackers = part instanceof Marked ? ChangeTracker.sharersAndOwner(part) : List.of();
-        List<Object> roots = new ArrayList<>(1);
-        for (ChangeTracker each : trackers) {
-            CommitView state = CommitView.of(each);
-            Object root = state == null ? null : state.object().object();
-            if (root != null) {
-                roots.add(root);
-            }
-        }
-        return roots.isEmpty() ? StateParts.unlockedOwners(part) : roots;
     }
 
     /** Returns the commit target of a durable object; null if it has none, or its changes are not saved. */

@@ -75,6 +75,9 @@ public final class ReadSet extends ReadLog {
     private @Nullable ChangeTracker readOwner;
     private @Nullable ChangeTracker lockedOwner;
 
+    /** Null until the call changes a part that has moved. */
+    private @Nullable PossibleOwners possibleOwners;
+
     /** The objects that the call uses without isolation; see {@link #exempt}. */
     private Set<Object> exempt = Collections.emptySet();
 
@@ -278,21 +281,21 @@ public final class ReadSet extends ReadLog {
         } else {
             lockOwner(object, unlockedOwner(object));
             if (ChangeTracker.isShared(object)) {
-                lockOwnersAfterReturn(object);
+                lockOwnersAfterMove(object);
             }
         }
     }
 
-    /** The mark of a part that has returned to a former owner still names the object from which it came. */
-    private void lockOwnersAfterReturn(Marked part) {
-        for (ChangeTracker each : ChangeTracker.sharing(part)) {
-            CommitView owner = CommitView.of(each);
-            if (owner != null
-                    && owner.table().departures().hasAnyReturned()
-                    && !owner.isClosed()
-                    && !owner.object().isMovable()
-                    && !owner.object().lock().isHeldByCurrentThread()) {
-                lockForHeldPart(part, owner.object());
+    /** The mark of a part that has moved may name a former owner. */
+    private void lockOwnersAfterMove(Marked part) {
+        if (possibleOwners == null) {
+            possibleOwners = new PossibleOwners();
+        }
+        for (Object root : possibleOwners.unlocked(part)) {
+            if (InstanceLock.listenerOf(root) instanceof CommitTarget target
+                    && target.calls().object().saves()
+                    && !target.calls().object().isMovable()) {
+                lockForHeldPart(part, target.calls().object());
             }
         }
     }

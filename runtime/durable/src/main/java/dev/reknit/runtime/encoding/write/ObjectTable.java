@@ -121,8 +121,6 @@ public final class ObjectTable extends Numbers {
     /** The newly numbered objects that other graphs may still contain, until {@link #takeForeign}. */
     private List<Object> sharedWithOthers = new ArrayList<>(0);
 
-    private final Departures departures;
-
     /** The hash of the values that journaled calls write; null until the first journaled call. */
     private @Nullable WrittenHash writtenHash;
 
@@ -190,7 +188,6 @@ public final class ObjectTable extends Numbers {
     /** Creates an empty table that reports writes to a listener. */
     public ObjectTable(Listener listener) {
         changeTracker = new TableChangeTracker(listener);
-        departures = new Departures(changeTracker);
     }
 
     /** Creates a read-only table, which changes no marks, for a graph that another table owns. */
@@ -220,10 +217,6 @@ public final class ObjectTable extends Numbers {
 
     public ClassTable classes() {
         return classes;
-    }
-
-    public Departures departures() {
-        return departures;
     }
 
     /** Returns the scratch encoder that compares objects with their saved bytes. */
@@ -301,9 +294,6 @@ public final class ObjectTable extends Numbers {
     @Override
     public long findOrAdd(Object object) {
         long number = number(object);
-        if (number != 0) {
-            departures.referred(object);
-        }
         // In a shared store, a part may return to a former owner, which still has its number.
         if (gathersReferred
                 && number != 0

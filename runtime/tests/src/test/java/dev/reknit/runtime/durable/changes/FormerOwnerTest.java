@@ -60,6 +60,13 @@ class FormerOwnerTest {
         }
 
         @Journaled
+        void fill(int count) {
+            for (int i = 0; i < count; i++) {
+                boxes.add(new Box());
+            }
+        }
+
+        @Journaled
         Box take() {
             return boxes.remove(0);
         }
@@ -192,10 +199,12 @@ class FormerOwnerTest {
         }
     }
 
-    @Test
-    void atomicCall_doesNotWaitForACallOnTheFormerOwner() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2_000})
+    void atomicCall_doesNotWaitForACallOnTheFormerOwner(int remainingBoxes) throws Exception {
         try (World world = new World(disk)) {
             Rack from = filled("from");
+            from.fill(remainingBoxes);
             Rack to = new Rack("to");
             to.put(from.take());
             FutureTask<Void> visit;
