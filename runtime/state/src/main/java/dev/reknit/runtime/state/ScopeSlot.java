@@ -164,6 +164,22 @@ public final class ScopeSlot {
         return slot.thread == thread ? slot.active : null;
     }
 
+    /**
+     * Returns whether the log of another thread refers to an object. Reads the logs without synchronization, and misses
+     * those that are paused, or whose threads share a table position.
+     */
+    public static boolean isLoggedByAnotherThread(Object object) {
+        for (ScopeSlot slot : ALL) {
+            UndoLog log = slot.active;
+            if (log != null
+                    && slot.thread != Thread.currentThread()
+                    && Arrays.stream(log.references).anyMatch(each -> each == object)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static int flagIndex(Thread thread) {
         return (int) (thread.getId() * STRIDE & (FLAG_COUNT - 1));
     }

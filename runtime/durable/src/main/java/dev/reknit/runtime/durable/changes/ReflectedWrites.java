@@ -8,6 +8,8 @@ import dev.reknit.runtime.encoding.write.ReflectiveWriteScan;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.HeldLocks;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
@@ -73,6 +75,9 @@ final class ReflectedWrites {
 
     /** Whether {@link #reportDeferred} has run for this object. */
     private boolean reportedDeferred;
+
+    /** Whether the current step of an audit has found a change by a running call on another object. */
+    private boolean hasMetRunningCall;
 
     ReflectedWrites(
             ObjectTable table,
@@ -178,6 +183,7 @@ final class ReflectedWrites {
      * verifications run first.
      */
     private boolean advance(ReflectiveWriteScan scan, long verifiedBytes, long maxWork, Consumer<Object> found) {
+        hasMetRunningCall = false;
         return watchList.suspend(() -> {
             if (!verifications.advance(verifiedBytes)) {
                 return false;
@@ -194,12 +200,26 @@ final class ReflectedWrites {
     /** Adds a part that an audit has found. A saved part other than a tracked collection makes the class suspect. */
     private void addReflectedWrite(Object part) {
         ObjectContext object = binding.object();
-        if (table.isSaved(part) && !(part instanceof TrackedCollection)) {
+        if (table.isSaved(part)
+                && !(part instanceof TrackedCollection)
+                && reflectivelyWrittenClass() == null
+                && !mayBeOfRunningCall(part)) {
             object.store()
                     .reflected()
                     .putIfAbsent(object.type().type(), part.getClass().getSimpleName());
         }
         pending.found(part);
+    }
+
+    /**
+     * A call on another object reports its writes to this state only when it ends. After one such write, the other
+     * differences of the same step are attributed to that call too, which spares a search of the logs for each.
+     */
+    private boolean mayBeOfRunningCall(Object part) {
+        hasMetRunningCall = hasMetRunningCall
+                || ScopeSlot.isLoggedByAnotherThread(part)
+                || (part instanceof Marked marked && marked.reknit$mark() >= 0); // The call has just ended.
+        return hasMetRunningCall;
     }
 
     /** Warns, once for each class, that its audits are expensive because it is suspect. */

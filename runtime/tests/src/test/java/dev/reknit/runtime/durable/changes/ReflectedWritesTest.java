@@ -18,6 +18,8 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +92,36 @@ class ReflectedWritesTest {
             Reflecting.TARGET.set(last());
             Reflecting.addToTarget(amount);
         }
+    }
+
+    @Checkpointed
+    static final class Clerk {
+        @Checkpointed
+        void add(Supplier<Line> line, Runnable beforeReturning) {
+            line.get().total += 5;
+            beforeReturning.run();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL, LARGE})
+    void writeOfARunningCallOnAnotherObject_isNotTakenForReflection(int size) {
+        Unseen unseen = saved(new Unseen(), size);
+        Clerk clerk = new Clerk();
+        Phaser both = new Phaser(2);
+        CompletableFuture<?> call = CompletableFuture.runAsync(() -> clerk.add(unseen::last, () -> {
+            both.arriveAndAwaitAdvance();
+            both.arriveAndAwaitAdvance();
+        }));
+        both.arriveAndAwaitAdvance();
+        checkpoint(unseen, true);
+        pass(2, unseen);
+        both.arriveAndAwaitAdvance();
+        call.join();
+        checkpoint(unseen, true);
+
+        assertThat(notices()).isEmpty();
+        assertThat(afterCrash(Unseen::new).total()).isEqualTo(5);
     }
 
     @Test
