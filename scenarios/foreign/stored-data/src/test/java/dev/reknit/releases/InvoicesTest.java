@@ -64,14 +64,14 @@ class InvoicesTest {
         }
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withInvoices")
     void store_isReadAndContinued(Release release) throws IOException {
         release.unpack("invoices", folder);
         checkFolder();
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withInvoices")
     void sharedStore_isReadAndContinued(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());

@@ -45,7 +45,7 @@ class RosterTest {
         check();
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withRoster")
     void store_isContinued(Release release) throws IOException {
         release.unpack("roster", folder);

@@ -57,7 +57,7 @@ class SuspectPackTest {
         assertThatThrownBy(this::backUpAndRestore).isInstanceOf(StoreException.class);
     }
 
-    @ParameterizedTest(allowZeroInvocations = true)
+    @ParameterizedTest
     @MethodSource("dev.reknit.releases.Release#withSuspect")
     void repository_getsTheDamagedFileAgain(Release release) throws IOException {
         release.unpack("suspect", folder);
