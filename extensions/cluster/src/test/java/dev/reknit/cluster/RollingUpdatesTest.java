@@ -188,19 +188,15 @@ class RollingUpdatesTest {
         }
         List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Dfee=" + fee, "-Dpostage=" + postage);
         ChildJvm jvm = ChildJvm.java().classPath(classPath).options(options);
-        boolean isThisBuild = classPath.equals(THIS_BUILD);
         running.put(
                 name,
                 new MemberProcess(
-                        jvm.options(isThisBuild ? TestMember.wovenOption() : "-D" + ReleasedClasses.PROPERTY + "=true"),
+                        classPath.equals(THIS_BUILD) ? jvm.options(TestMember.wovenOption()) : jvm,
                         List.of(),
                         RollingUpdatesTest.class,
                         name,
                         members,
                         folder,
-                        // The upgrade guide adds this value together with the release; the earlier one rejects it.
-                        "secret",
-                        isThisBuild ? "none" : "",
                         "electionTimeout",
                         "2s",
                         "timeout",

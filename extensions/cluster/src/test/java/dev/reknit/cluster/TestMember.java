@@ -349,12 +349,7 @@ public final class TestMember implements AutoCloseable {
             Files.createDirectories(some.resolve(folder));
             try (Stream<Path> files = Files.list(classes.resolve(folder))) {
                 for (Path each : files.toList()) {
-                    Path copy = some.resolve(folder).resolve(each.getFileName());
-                    if (Boolean.getBoolean(ReleasedClasses.PROPERTY)) {
-                        ReleasedClasses.copy(each, copy);
-                    } else {
-                        Files.copy(each, copy);
-                    }
+                    Files.copy(each, some.resolve(folder).resolve(each.getFileName()));
                 }
             }
             new Plugin.Engine.Default()

@@ -26,8 +26,13 @@ public final class LastRelease {
 
     /** Returns the jars of the release with its weaver, the classes of these tests, and their libraries. */
     public static String classPath() throws IOException, InterruptedException {
-        Process build = new ProcessBuilder(
-                        "bash", "-c", "cd ../.. && . .ci/releases.sh && bash .ci/build-release \"$(last_release 2)\"")
+        return classPath("");
+    }
+
+    /** Does the same for the release with the given commit, or for the last one if the commit is empty. */
+    public static String classPath(String commit) throws IOException, InterruptedException {
+        String script = "cd ../.. && . .ci/releases.sh && bash .ci/build-release \"${1:-$(last_release 2)}\"";
+        Process build = new ProcessBuilder("bash", "-c", script, "bash", commit)
                 .redirectError(Redirect.INHERIT)
                 .start();
         String checkout = build.inputReader().lines().reduce("", (earlier, last) -> last);

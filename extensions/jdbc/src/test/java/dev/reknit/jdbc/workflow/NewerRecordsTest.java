@@ -21,12 +21,13 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** In a rolling update, a process of the last release leaves the runs with newer records to one of this build. */
+/** In a rolling update, a process of 0.1.0-M11 leaves the runs with newer records to one of this build. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Tag("integration")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class NewerRecordsTest {
+    private static final String M11 = "9d9269ae";
     private static final Path SOURCE = Path.of("src/test/java/dev/reknit/jdbc/workflow/DiscountNode.java");
     private static final List<String> KINDS = List.of("plain", "changed", "thrown", "begun", "replied");
 
@@ -46,8 +47,8 @@ class NewerRecordsTest {
     }
 
     @Test
-    void lastRelease_replaysNoRecordThatItDoesNotUnderstand(@TempDir Path folder) throws Exception {
-        String released = LastRelease.withWoven(LastRelease.classPath(), SOURCE, folder);
+    void olderRelease_replaysNoRecordThatItDoesNotUnderstand(@TempDir Path folder) throws Exception {
+        String released = LastRelease.withWoven(LastRelease.classPath(M11), SOURCE, folder);
         String current = LastRelease.withWoven(System.getProperty("java.class.path"), SOURCE, folder);
 
         NodeProcess first = launch(current);

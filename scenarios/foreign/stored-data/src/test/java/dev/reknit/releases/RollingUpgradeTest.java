@@ -134,12 +134,8 @@ class RollingUpgradeTest {
 
     private void start(String classPath, String name) throws IOException {
         List<String> settings = new ArrayList<>(List.of(Setup.member(name, ports)));
-        if (hasSecret) {
-            // Each release must accept the certificate that the other derives from the secret.
-            settings.add("store.default.secret=file:" + folder.resolve("secret"));
-        } else if (classPath.equals(Release.THIS_BUILD)) {
-            settings.add("store.default.secret=none"); // As the upgrade guide says.
-        }
+        // Each release must accept the certificate that the other derives from the secret.
+        settings.add("store.default.secret=" + (hasSecret ? "file:" + folder.resolve("secret") : "none"));
         members.put(name, new Application(classPath, folder, settings.toArray(String[]::new)));
         members.get(name).send("sessions");
     }
