@@ -548,7 +548,8 @@ public final class RunsCommand implements Callable<Integer> {
                 report.summary(),
                 report.records().stream()
                         .map(each -> new Detail(each.entry(), mask.apply(each.message()), mask.apply(each.trace())))
-                        .toList());
+                        .toList(),
+                /* remedies= */ List.of());
     }
 
     private static String headline(Summary summary, UnaryOperator<String> mask) {

@@ -209,11 +209,5 @@ public interface RunReader {
     record Remedy(String label, String action, String valueOption, List<String> arguments) {}
 
     /** A run, the details of its records, oldest first, and the commands that apply to it, the harmless one first. */
-    record Report(Summary summary, List<Detail> records, List<Remedy> remedies) {
-        /** Creates a report as a process of 0.1.0-M11 sends it. */
-        @ConstructorParameters({"summary", "records"})
-        public Report(Summary summary, List<Detail> records) {
-            this(summary, records, List.of());
-        }
-    }
+    record Report(Summary summary, List<Detail> records, List<Remedy> remedies) {}
 }
