@@ -197,7 +197,7 @@ class OtherOwnersTest {
         var live = project.run(MAIN, "change");
 
         assertThat(live).hasSize(192).allMatch(each -> each.endsWith(" 1"));
-        assertThat(project.run(MAIN)).containsExactlyInAnyOrderElementsOf(live);
+        assertThat(project.run(MAIN)).isEqualTo(live);
     }
 
     /** The agent copies these objects instead of tracking them, since their fields are not private. */
