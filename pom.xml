@@ -46,13 +46,7 @@
         <unpublished>false</unpublished>
         <maven.install.skip>${unpublished}</maven.install.skip>
         <maven.deploy.skip>${unpublished}</maven.deploy.skip>
-        <!-- JDK 17 beside the one that builds, for the profile below. -->
-        <older.java>false</older.java>
-        <smoke.older.java.phase>none</smoke.older.java.phase>
-        <older.java.phase>none</older.java.phase>
-        <older.java.home>${java.home}/../java-17-openjdk-amd64</older.java.home>
-        <!-- JDK 25 builds Reknit. Applications can run it on Java 17 and later. -->
-        <maven.compiler.release>17</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
         <!-- .ci/coverage passes its agent in this property. -->
@@ -70,7 +64,6 @@
         <verify.phase>integration-test</verify.phase>
         <full.phase>none</full.phase>
         <slow.phase>none</slow.phase>
-        <slow.older.java.phase>none</slow.older.java.phase>
         <!-- -Plint, -Pfull and -Pslow check the format, and run Error Prone. The default option has no effect. -->
         <lint.phase>none</lint.phase>
         <lint.option>-Werror</lint.option>
@@ -568,25 +561,6 @@
                             </rules>
                         </configuration>
                     </execution>
-                    <execution>
-                        <id>older-java</id>
-                        <phase>integration-test</phase>
-                        <inherited>false</inherited>
-                        <goals>
-                            <goal>enforce</goal>
-                        </goals>
-                        <configuration>
-                            <skip>${maven.test.skip}</skip>
-                            <rules>
-                                <requireProperty>
-                                    <level>WARN</level>
-                                    <property>older.java</property>
-                                    <regex>true</regex>
-                                    <regexMessage>SKIPPED: the tests on JDK 17. Name one by -Polder-java -Dolder.java.home=FOLDER.</regexMessage>
-                                </requireProperty>
-                            </rules>
-                        </configuration>
-                    </execution>
                 </executions>
             </plugin>
             <plugin>
@@ -703,20 +677,6 @@
                 <module>gradle-plugin/marker</module>
             </modules>
         </profile>
-        <!-- Runs behaviours and woven classes on JDK 17, too. Elsewhere: -Polder-java -Dolder.java.home=... -->
-        <profile>
-            <id>older-java</id>
-            <activation>
-                <file>
-                    <exists>${java.home}/../java-17-openjdk-amd64/bin/java</exists>
-                </file>
-            </activation>
-            <properties>
-                <older.java>true</older.java>
-                <smoke.older.java.phase>${verify.phase}</smoke.older.java.phase>
-                <older.java.phase>${full.phase}</older.java.phase>
-            </properties>
-        </profile>
         <!-- -Dtest=NAMES runs these tests in the phase "test", whatever their tier. -->
         <profile>
             <id>named-tests</id>
@@ -817,8 +777,7 @@
                         <configuration>
                             <skip>${unpublished}</skip>
                             <doclint>none</doclint>
-                            <!-- The plugin would also document the packages that only Reknit's modules may read. Their
-                                 signatures name types within records of other packages, on which JDK 17's javadoc crashes. -->
+                            <!-- The plugin would also document the packages that only Reknit's modules may read. -->
                             <excludePackageNames>*.internal:*.internal.*:*.runtime.client:*.durable.check:*.durable.shared:*.encoding.types</excludePackageNames>
                             <use>false</use>
                             <quiet>true</quiet>
@@ -902,7 +861,6 @@
                 <lint.option>${errorprone.option}</lint.option>
                 <full.phase>integration-test</full.phase>
                 <slow.phase>${integration.phase}</slow.phase>
-                <slow.older.java.phase>${older.java.phase}</slow.older.java.phase>
                 <reknit.slow>true</reknit.slow>
                 <reknit.seed></reknit.seed>
                 <test.jvm.options>-XX:+TieredCompilation ${test.pool.option}</test.jvm.options>
@@ -917,7 +875,7 @@
                 <module>scenarios/frameworks/quarkus</module>
                 <module>scenarios/faults/stress</module>
             </modules>
-            <!-- Lets .ci/slow distinguish the runs of one test, such as on two JDKs. -->
+            <!-- Lets .ci/slow distinguish the runs of one test, such as in two ways of weaving. -->
             <build>
                 <pluginManagement>
                     <plugins>

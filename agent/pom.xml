@@ -206,7 +206,6 @@
                     <systemPropertyVariables>
                         <reknit.slow>${reknit.slow}</reknit.slow>
                         <reknit.agent.jar>${project.build.directory}/reknit-agent.jar</reknit.agent.jar>
-                        <reknit.test.olderJava>${older.java.home}</reknit.test.olderJava>
                     </systemPropertyVariables>
                     <trimStackTrace>false</trimStackTrace>
                 </configuration>

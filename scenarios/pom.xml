@@ -34,7 +34,7 @@
     </modules>
 
     <properties>
-        <!-- The long scenarios. They run by the Maven plugin, by the agent on Java 17, and with -Pslow in every way. -->
+        <!-- The long scenarios. They run by the Maven plugin, by the agent, and with -Pslow in every way. -->
         <scenarios.long>**/UnloggedChanges*Test.java,**/EffectsTest.java,**/ArgumentsTest.java,**/ManualTest.java,**/*MatrixTest.java</scenarios.long>
         <unpublished>true</unpublished>
         <!-- The newest that is not the -jdk5 variant. -->
@@ -128,7 +128,6 @@
                         </dependenciesToScan>
                         <systemPropertyVariables>
                             <reknit.scenarios.way>${project.artifactId}</reknit.scenarios.way>
-                            <reknit.scenarios.olderJava>${older.java.home}</reknit.scenarios.olderJava>
                         </systemPropertyVariables>
                     </configuration>
                 </plugin>

@@ -64,7 +64,7 @@
                             <goal>test-compile</goal>
                         </goals>
                         <configuration>
-                            <complianceLevel>17</complianceLevel>
+                            <complianceLevel>25</complianceLevel>
                             <forceAjcCompile>true</forceAjcCompile>
                             <sources/>
                             <weaveDirectories>

@@ -350,7 +350,6 @@
                 <configuration>
                     <systemPropertyVariables>
                         <reknit.test.agentJar>${project.basedir}/../../agent/target/reknit-agent.jar</reknit.test.agentJar>
-                        <reknit.test.olderJava>${older.java.home}</reknit.test.olderJava>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

@@ -79,7 +79,6 @@
                         <reknit.programs.woven>${programs.woven}</reknit.programs.woven>
                         <reknit.programs.plain>${project.build.outputDirectory}</reknit.programs.plain>
                         <reknit.programs.agent>${reknit.agent.jar}</reknit.programs.agent>
-                        <reknit.programs.older>${older.java.home}</reknit.programs.older>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

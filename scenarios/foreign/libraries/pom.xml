@@ -299,7 +299,6 @@
                     <systemPropertyVariables>
                         <reknit.libraries.agent>${reknit.agent.jar}</reknit.libraries.agent>
                         <reknit.libraries.jdbc>${project.basedir}/../../../extensions/jdbc/target/classes</reknit.libraries.jdbc>
-                        <reknit.libraries.older>${older.java.home}</reknit.libraries.older>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

@@ -17,7 +17,6 @@
         <!-- The logging library that this Spring Boot comes with. -->
         <logback.version>1.5.38</logback.version>
         <postgresql.version>42.7.15</postgresql.version>
-        <older.java.shop.phase>none</older.java.shop.phase>
         <woven.classes>${project.build.directory}/woven-classes</woven.classes>
         <!-- How long a test waits for what must come, in seconds. -->
         <shop.wait>60</shop.wait>
@@ -226,7 +225,6 @@
                         <shop.jar>${project.build.directory}/${project.build.finalName}</shop.jar>
                         <shop.rules>${project.basedir}/src/test/rules/driver.rules</shop.rules>
                         <shop.wait>${shop.wait}</shop.wait>
-                        <shop.java.home>${java.home}</shop.java.home>
                         <reknit.agent.jar>${reknit.agent.jar}</reknit.agent.jar>
                         <aspectj.agent.jar>${org.aspectj:aspectjweaver:jar}</aspectj.agent.jar>
                     </systemPropertyVariables>
@@ -241,36 +239,8 @@
                             <goal>verify</goal>
                         </goals>
                     </execution>
-                    <!-- The application on Java 17; the tests stay where they are. -->
-                    <execution>
-                        <id>older-java</id>
-                        <phase>${older.java.shop.phase}</phase>
-                        <goals>
-                            <goal>integration-test</goal>
-                        </goals>
-                        <configuration>
-                            <reportNameSuffix>older-java</reportNameSuffix>
-                            <systemPropertyVariables>
-                                <shop.java.home>${older.java.home}</shop.java.home>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </execution>
                 </executions>
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <id>older-java</id>
-            <activation>
-                <file>
-                    <exists>${java.home}/../java-17-openjdk-amd64/bin/java</exists>
-                </file>
-            </activation>
-            <properties>
-                <older.java.shop.phase>integration-test</older.java.shop.phase>
-            </properties>
-        </profile>
-    </profiles>
 </project>

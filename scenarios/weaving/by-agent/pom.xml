@@ -57,38 +57,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <argLine>"-javaagent:${reknit.agent.jar}" ${test.jvm.options} -Xshare:auto</argLine>
-                    <excludes>
-                        <exclude>**/*$*</exclude>
-                        <exclude>${scenarios.long}</exclude>
-                    </excludes>
                 </configuration>
-                <executions>
-                    <execution>
-                        <id>smoke-older-java</id>
-                        <phase>${smoke.older.java.phase}</phase>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <jvm>${older.java.home}/bin/java</jvm>
-                            <groups>smoke</groups>
-                            <reportNameSuffix>smoke-older-java</reportNameSuffix>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <id>older-java</id>
-                        <phase>${older.java.phase}</phase>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <jvm>${older.java.home}/bin/java</jvm>
-                            <groups>!smoke</groups>
-                            <reportNameSuffix>older-java</reportNameSuffix>
-                            <excludes combine.self="override"/>
-                        </configuration>
-                    </execution>
-                </executions>
             </plugin>
         </plugins>
     </build>

@@ -88,7 +88,7 @@
                             <goal>compile</goal>
                         </goals>
                         <configuration>
-                            <complianceLevel>17</complianceLevel>
+                            <complianceLevel>25</complianceLevel>
                             <forceAjcCompile>true</forceAjcCompile>
                             <sources/>
                             <weaveDirectories>

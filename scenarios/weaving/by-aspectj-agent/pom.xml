@@ -116,17 +116,6 @@
                     </excludes>
                 </configuration>
                 <executions>
-                    <execution>
-                        <id>older-java</id>
-                        <phase>${slow.older.java.phase}</phase>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <jvm>${older.java.home}/bin/java</jvm>
-                            <reportNameSuffix>older-java</reportNameSuffix>
-                        </configuration>
-                    </execution>
                     <!-- Both engines at once: a call is guarded by one of them. -->
                     <execution>
                         <id>reknit-agent-first</id>

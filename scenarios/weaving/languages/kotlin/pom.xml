@@ -13,7 +13,7 @@
     <properties>
         <kotlin.version>2.5.0</kotlin.version>
         <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
-        <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
+        <kotlin.compiler.jvmTarget>25</kotlin.compiler.jvmTarget>
         <!-- Nothing is left running behind the build. -->
         <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     </properties>

@@ -8,8 +8,7 @@
         <boot>4.2.1</boot>
         <web>webmvc</web>
         <tracing>micrometer-tracing-opentelemetry</tracing>
-        <maven.compiler.source>17</maven.compiler.source>
-        <maven.compiler.target>17</maven.compiler.target>
+        <maven.compiler.release>25</maven.compiler.release>
     </properties>
     <dependencyManagement>
         <dependencies>

@@ -8,7 +8,7 @@
     <artifactId>app</artifactId>
     <properties>
         <kotlin.version>2.5.0</kotlin.version>
-        <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
+        <kotlin.compiler.jvmTarget>25</kotlin.compiler.jvmTarget>
         <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     </properties>
     <dependencies>

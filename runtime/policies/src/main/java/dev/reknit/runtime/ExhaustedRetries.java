@@ -65,7 +65,7 @@ public final class ExhaustedRetries {
         this.stageToken = run.stageToken();
         this.coroutine = new WeakReference<>(SuspendedCall.around(run));
         this.policy = policy;
-        this.thread = Thread.currentThread().getId();
+        this.thread = Thread.currentThread().threadId();
         this.isEnclosedOnStack = isEnclosedOnStack;
     }
 
@@ -130,7 +130,7 @@ public final class ExhaustedRetries {
 
     /** Covers the calls on the stack, and those that receive the failure while the stage completes. */
     private boolean appliesOnThisThread() {
-        return !isStageCompleted && thread == Thread.currentThread().getId();
+        return !isStageCompleted && thread == Thread.currentThread().threadId();
     }
 
     private static int index(Throwable failure) {

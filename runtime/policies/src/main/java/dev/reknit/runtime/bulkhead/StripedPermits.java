@@ -133,7 +133,7 @@ final class StripedPermits {
     }
 
     private int homeCell() {
-        return (int) Thread.currentThread().getId() & mask;
+        return (int) Thread.currentThread().threadId() & mask;
     }
 
     private static int free(long cell) {

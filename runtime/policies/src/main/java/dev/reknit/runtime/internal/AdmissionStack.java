@@ -140,7 +140,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     }
 
     private static int slot(Thread thread) {
-        return (int) thread.getId() & (SLOTS - 1);
+        return (int) thread.threadId() & (SLOTS - 1);
     }
 
     /** Makes an array this thread's stack, in the thread local and, if the slot is available, in the table. */

@@ -57,7 +57,7 @@ final class FrameTable {
     }
 
     private static int hash(Thread thread) {
-        return (int) (thread.getId() * GOLDEN_RATIO >>> 32);
+        return (int) (thread.threadId() * GOLDEN_RATIO >>> 32);
     }
 
     /** Begins a call, and returns the index of its frame. */

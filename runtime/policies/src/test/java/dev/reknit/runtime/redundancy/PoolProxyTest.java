@@ -164,7 +164,7 @@ class PoolProxyTest {
         Service service = new Service(new Real(false), new Real(false), new Real(false));
         for (All each : List.of(service.field, service.turns, service.leastLoaded)) {
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-            long thread = Thread.currentThread().getId();
+            long thread = Thread.currentThread().threadId();
             int sum = 0;
             for (int i = 0; i < 1_000; i++) {
                 sum += each.letter();

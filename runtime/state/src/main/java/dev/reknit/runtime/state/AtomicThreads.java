@@ -29,6 +29,6 @@ final class AtomicThreads {
     }
 
     private static int index() {
-        return ((int) Thread.currentThread().getId() & (COUNTERS - 1)) << SHIFT;
+        return ((int) Thread.currentThread().threadId() & (COUNTERS - 1)) << SHIFT;
     }
 }

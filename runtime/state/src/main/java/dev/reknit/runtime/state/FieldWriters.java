@@ -97,7 +97,7 @@ public final class FieldWriters {
     }
 
     public static int thisThread() {
-        return (int) Thread.currentThread().getId() & Integer.MAX_VALUE;
+        return (int) Thread.currentThread().threadId() & Integer.MAX_VALUE;
     }
 
     // ---- rollback

@@ -192,7 +192,7 @@ public final class LockWait {
      */
     private boolean tryOvertakeOwner(Thread owner) {
         return hasMonitor
-                && LockOwner.of(owner.getId()).waitsForMonitorOf(object)
+                && LockOwner.of(owner.threadId()).waitsForMonitorOf(object)
                 && lock.owner() == owner
                 && tryOvertakeCall(owner);
     }
@@ -210,7 +210,7 @@ public final class LockWait {
 
     private boolean ownerAwaitsNotification(Thread owner) {
         return owner.getState() != Thread.State.BLOCKED
-                && LockOwner.of(owner.getId()).waitsForMonitorOf(object);
+                && LockOwner.of(owner.threadId()).waitsForMonitorOf(object);
     }
 
     // ---- deadlocks
@@ -268,7 +268,7 @@ public final class LockWait {
             suspectedSince = now;
         } else if (now - suspectedSince >= LONG_WAIT_NANOS) {
             throwIfDeadlocked(
-                    List.of("thread " + owner.getName() + " (" + owner.getId() + "), which has been blocked for "
+                    List.of("thread " + owner.getName() + " (" + owner.threadId() + "), which has been blocked for "
                             + TimeUnit.NANOSECONDS.toSeconds(now - suspectedSince)
                             + " s, most likely by this thread, which has the monitor of "
                             + name()));
@@ -277,7 +277,7 @@ public final class LockWait {
 
     private static boolean isBlockedOnUnknownMonitor(Thread thread) {
         return thread.getState() == Thread.State.BLOCKED
-                && LockOwner.of(thread.getId()).lock() == null;
+                && LockOwner.of(thread.threadId()).lock() == null;
     }
 
     // ---- messages

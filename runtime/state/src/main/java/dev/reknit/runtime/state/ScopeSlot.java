@@ -181,11 +181,11 @@ public final class ScopeSlot {
     }
 
     private static int flagIndex(Thread thread) {
-        return (int) (thread.getId() * STRIDE & (FLAG_COUNT - 1));
+        return (int) (thread.threadId() * STRIDE & (FLAG_COUNT - 1));
     }
 
     private static int position(Thread thread) {
-        return (int) thread.getId() & (COUNT - 1);
+        return (int) thread.threadId() & (COUNT - 1);
     }
 
     /** Like {@link #current}, before a change of a tracked collection. */

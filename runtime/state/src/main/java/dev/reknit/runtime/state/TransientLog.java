@@ -81,7 +81,7 @@ public final class TransientLog {
     }
 
     private static int thisThread() {
-        return (int) Thread.currentThread().getId();
+        return (int) Thread.currentThread().threadId();
     }
 
     private static boolean isOtherThread(int writer) {

@@ -61,7 +61,7 @@ public final class Waiter implements AutoCloseable {
     }
 
     private static Waiter register(Waiter waiter) {
-        ALL.put(waiter.thread.getId(), waiter);
+        ALL.put(waiter.thread.threadId(), waiter);
         return waiter;
     }
 
@@ -117,7 +117,7 @@ public final class Waiter implements AutoCloseable {
         Set<Long> seen = new HashSet<>();
         long threadId = awaitedThreadId();
         while (threadId != LockOwner.NOBODY && seen.add(threadId)) {
-            if (threadId == thread.getId()) {
+            if (threadId == thread.threadId()) {
                 return chain;
             }
             Waiter next = ALL.get(threadId);
@@ -140,11 +140,11 @@ public final class Waiter implements AutoCloseable {
 
     private long awaitedThreadId() {
         Thread other = awaited.get();
-        return other == null ? LockOwner.NOBODY : other.getId();
+        return other == null ? LockOwner.NOBODY : other.threadId();
     }
 
     @Override
     public void close() {
-        ALL.remove(thread.getId());
+        ALL.remove(thread.threadId());
     }
 }

@@ -165,6 +165,7 @@ record FailureReader(Values stepEncoding, @Nullable Class<?> owner) {
         }
     }
 
+    @SuppressWarnings("deprecation") // URI.toURL rejects stored URLs that the constructor accepts.
     private static @Nullable URL url(String text) {
         try {
             return new URL(text);

@@ -70,6 +70,7 @@ final class OtherValues {
 
     private OtherValues() {}
 
+    @SuppressWarnings("deprecation") // URI.toURL rejects stored URLs that the constructor accepts.
     private static URL url(String text) {
         try {
             return new URL(text);

@@ -200,7 +200,7 @@ final class Values {
                         && tagged.getCountry().equals(country)
                         && tagged.getVariant().equals(variant)
                 ? tagged
-                : new Locale(language, country, variant);
+                : Locale.of(language, country, variant);
     }
 
     /** Creates the serializer of a class that is saved through {@code toString}, and parsed on recovery. */

@@ -30,7 +30,7 @@ public final class WriteHistory {
 
     /** The writes that one thread has made before it released the lock. */
     static final class Release {
-        final long thread = Thread.currentThread().getId();
+        final long thread = Thread.currentThread().threadId();
         final long version;
         final List<LoggedWrite> writes;
         boolean isUndone;
@@ -56,7 +56,7 @@ public final class WriteHistory {
 
     /** The caller holds the lock. The section of another thread has joined under it, so this read sees that. */
     boolean hasOtherThread() {
-        return thread != 0 && thread != Thread.currentThread().getId();
+        return thread != 0 && thread != Thread.currentThread().threadId();
     }
 
     private synchronized Release append(List<LoggedWrite> made) {
@@ -80,7 +80,7 @@ public final class WriteHistory {
     void join(Section section, UndoLog log) {
         Release release = record(log, section.from);
         synchronized (this) {
-            long own = Thread.currentThread().getId();
+            long own = Thread.currentThread().threadId();
             thread = thread == 0 || thread == own ? own : -1;
             section.release = release;
             section.version = version;
@@ -131,7 +131,7 @@ public final class WriteHistory {
             newer.addFirst(each.next());
         }
         for (Release each : newer) {
-            if (!each.isUndone && each.thread != Thread.currentThread().getId()) {
+            if (!each.isUndone && each.thread != Thread.currentThread().threadId()) {
                 later.add(each.writes, each.version);
             }
         }

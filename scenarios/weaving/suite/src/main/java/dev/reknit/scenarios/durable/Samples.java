@@ -184,11 +184,11 @@ public final class Samples {
         add("java.sql", new java.sql.Date(-1), new Time(1), Timestamp.valueOf("1969-12-31 23:59:59.123456789"));
         List<Object> locales = new ArrayList<>(List.of(Locale.GERMANY, Locale.TRADITIONAL_CHINESE));
         locales.add(Locale.ROOT);
-        locales.add(new Locale("no", "NO", "NY"));
-        locales.add(new Locale("ja", "JP", "JP"));
-        locales.add(new Locale("th", "TH", "TH"));
-        locales.add(new Locale("xx-not", "a country", "and more"));
-        locales.add(new Locale("iw"));
+        locales.add(Locale.of("no", "NO", "NY"));
+        locales.add(Locale.of("ja", "JP", "JP"));
+        locales.add(Locale.of("th", "TH", "TH"));
+        locales.add(Locale.of("xx-not", "a country", "and more"));
+        locales.add(Locale.of("iw"));
         locales.add(Locale.forLanguageTag("sr-Latn-RS-u-ca-gregory-x-lvariant-foo"));
         locales.add(Locale.forLanguageTag("x-only-private"));
         add("Locale", locales.toArray());
