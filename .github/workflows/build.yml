@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [verify, rest]
+        part: [gate, rest 1/4, rest 2/4, rest 3/4, rest 4/4]
     runs-on: ubuntu-24.04
     # .ci/run installs Debian's packages as root. Ubuntu has Chromium only as a snap.
     container:
@@ -28,10 +28,10 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Java 17 and PostgreSQL
+      - name: Install PostgreSQL
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk postgresql procps
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git postgresql procps
       - uses: actions/checkout@v4
         with:
           # The manual of the last release comes from the history.
@@ -51,14 +51,14 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - name: Build and test
-        run: bash .ci/run ${{ matrix.part }} -Polder-java -Dolder.java.home=/usr/lib/jvm/java-17-openjdk-amd64
+        run: bash .ci/run ${{ matrix.part != 'gate' && matrix.part || '' }}
       - name: Show where the time went
         run: bash .ci/times
       - name: Keep the test reports
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports-${{ matrix.part }}
+          name: test-reports-${{ strategy.job-index }}
           path: "**/target/surefire-reports"
 
   platforms:

@@ -162,7 +162,7 @@
                     </execution>
                     <execution>
                         <id>lincheck</id>
-                        <phase>${integration.phase}</phase>
+                        <phase>${full.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
