@@ -25,10 +25,10 @@ final class Unwinding {
     private static final StackWalker STACK =
             StackWalker.getInstance(Set.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES));
 
-    /** For each method of a class, by name and descriptor: the members that it uses within such a guarded region. */
-    private static final ClassValue<Map<String, List<ClassCode.Use>>> HANDLED = new ClassValue<>() {
+    /** For each method of a class, by name and descriptor: the methods that it uses within such a guarded region. */
+    private static final ClassValue<Map<String, Set<String>>> HANDLED = new ClassValue<>() {
         @Override
-        protected Map<String, List<ClassCode.Use>> computeValue(Class<?> type) {
+        protected Map<String, Set<String>> computeValue(Class<?> type) {
             try {
                 return ClassCode.underHandlers(type);
             } catch (IOException generated) {
@@ -75,8 +75,8 @@ final class Unwinding {
         if (type.isHidden()) {
             return type.getName().contains("$$Lambda"); // The JVM's class for a lambda only forwards the call.
         }
-        List<ClassCode.Use> handled = HANDLED.get(type).get(frame.getMethodName() + frame.getDescriptor());
-        return handled != null && handled.stream().noneMatch(each -> each.name().equals(callee));
+        Set<String> handled = HANDLED.get(type).get(frame.getMethodName() + frame.getDescriptor());
+        return handled != null && !handled.contains(callee);
     }
 
     private static boolean isHandledByBody(Method workflow, String callee) {
