@@ -135,6 +135,7 @@
                         <include>dev.reknit.runtime.retry.ResultPredicateTest</include>
                         <include>dev.reknit.runtime.resilient</include>
                         <include>dev.reknit.runtime.scope</include>
+                        <include>dev.reknit.runtime.timeout.VirtualCallersTest</include>
                         <include>dev.reknit.runtime.timeout.WorkersInVirtualTimeTest</include>
                     </includes>
                     <excludes>

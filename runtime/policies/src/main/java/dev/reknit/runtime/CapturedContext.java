@@ -27,6 +27,7 @@ public final class CapturedContext {
     private final AdmittedAttempt[] admitted = AdmissionStack.capture();
     private final Captured context;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private final boolean isOfVirtualThread = Thread.currentThread().isVirtual();
     private final @Nullable Executor executor;
 
     private CapturedContext(Environment environment, Captured context, @Nullable Executor executor) {
@@ -57,6 +58,10 @@ public final class CapturedContext {
     /** Returns the captured environment. */
     Environment environment() {
         return environment;
+    }
+
+    boolean isOfVirtualThread() {
+        return isOfVirtualThread;
     }
 
     Deadline deadline() {

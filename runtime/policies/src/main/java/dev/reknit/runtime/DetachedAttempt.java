@@ -50,7 +50,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     /** Starts the attempt as soon as a thread is available. The caller must limit how many it starts. */
     public void start() {
         count();
-        boolean ignored = DetachedThreads.POOL.execute(this);
+        DetachedThreads.execute(this, carried.isOfVirtualThread());
     }
 
     /**
@@ -65,7 +65,8 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         Thread starter = Thread.currentThread();
         AtomicBoolean handedOver = new AtomicBoolean();
         try {
-            Executor target = executor != null ? executor : DetachedThreads::execute;
+            Executor target =
+                    executor != null ? executor : task -> DetachedThreads.executeNow(task, carried.isOfVirtualThread());
             target.execute(() -> {
                 if (Thread.currentThread() == starter && !handedOver.get()) {
                     throw new RejectedExecutionException("the executor would run it on the caller's thread");
@@ -85,9 +86,11 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     /** Starts the attempt if a thread is available now; otherwise fails it. */
     public void startNow() {
         count();
-        if (!DetachedThreads.POOL.offer(this)) {
+        try {
+            DetachedThreads.executeNow(this, carried.isOfVirtualThread());
+        } catch (RejectedExecutionException noThread) {
             uncount();
-            completeExceptionally(new RejectedExecutionException("no thread is left for another attempt"));
+            completeExceptionally(noThread);
         }
     }
 

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
 import dev.reknit.Hedge;
-import dev.reknit.RefusedCallException;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
@@ -207,19 +206,9 @@ class OnTimeTest {
         Guard other = Guard.of("other", limit(30_000).with(Timeout::mode, TimeoutMode.ABANDON));
         assertThat(other.call(() -> "at once")).isEqualTo("at once");
         CompletableFuture<String> ofApplication = new CompletableFuture<>();
-        lightThread(() -> ofApplication.complete("ran"));
+        Thread.startVirtualThread(() -> ofApplication.complete("ran"));
         assertThat(get(ofApplication)).isEqualTo("ran");
         allAreOnTime();
-    }
-
-    /** Starts a virtual thread, or a platform one before Java 21. */
-    private static void lightThread(Runnable task) throws ReflectiveOperationException {
-        if (Runtime.version().feature() < 21) {
-            new Thread(task).start();
-        } else {
-            var unused =
-                    Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
-        }
     }
 
     @Test
@@ -232,15 +221,6 @@ class OnTimeTest {
     @Tag("integration")
     void threadQuotaIsExhausted_isReportedAndAttemptsAreRejected() throws Exception {
         run("-Dreknit/threads/max=1", WithOneThread.class, "[BULKHEAD_FULL]");
-    }
-
-    @Test
-    @Tag("integration")
-    void virtualThreadsAreConfigured_attemptsRunOnThemOrAreRejected() throws Exception {
-        run(
-                "-Dreknit/threads/virtual=true",
-                WithVirtualThreads.class,
-                Runtime.version().feature() >= 21 ? "VirtualThread" : "RefusedCallException");
     }
 
     /** Runs a process to its end, and checks its last line of output. */
@@ -272,21 +252,6 @@ class OnTimeTest {
             assertThat(failure).isInstanceOf(BulkheadException.class);
             events.removeIf(each -> !(each instanceof Event.CallRejected));
             System.out.println(events.stream().map(Event::kind).distinct().toList());
-        }
-    }
-
-    /** Runs in a separate process that is configured to run attempts on virtual threads. */
-    static final class WithVirtualThreads {
-        private WithVirtualThreads() {}
-
-        public static void main(String[] args) {
-            Guard abandoning = Guard.of("abandoning", limit(60_000).with(Timeout::mode, TimeoutMode.ABANDON));
-            try {
-                System.out.println(
-                        abandoning.call(Thread::currentThread).getClass().getSimpleName());
-            } catch (RefusedCallException olderJava) {
-                System.out.println(olderJava.getClass().getSimpleName());
-            }
         }
     }
 

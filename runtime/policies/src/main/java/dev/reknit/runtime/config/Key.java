@@ -68,7 +68,6 @@ public record Key(String type, String method, String parameters, String policy, 
             "reknit/rollbackScope",
             "reknit/telemetry",
             "reknit/threads/max",
-            "reknit/threads/virtual",
             "reknit/verify");
 
     /**
