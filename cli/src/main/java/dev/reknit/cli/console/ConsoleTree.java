@@ -52,23 +52,25 @@ public final class ConsoleTree {
     }
 
     private static StateNode mask(StateNode node) {
-        if (node instanceof StateNode.Value plain && plain.value() instanceof String text) {
-            return new StateNode.Value(plain.type(), Secrets.mask(text));
-        } else if (node instanceof StateNode.Fields object) {
-            return new StateNode.Fields(object.number(), object.type(), mask(object.fields()));
-        } else if (node instanceof StateNode.Elements list && !State.isOfPrimitives(list)) {
-            // The serialized form of a library's map does not show which value belongs to which key.
-            boolean hidesAll = !list.type().startsWith("java.")
-                    && !list.type().endsWith("[]")
-                    && list.elements().stream().anyMatch(ConsoleTree::isSecret);
-            List<StateNode> elements = list.elements().stream()
-                    .map(each -> hidesAll ? HIDDEN : mask(each))
-                    .toList();
-            return new StateNode.Elements(list.number(), list.type(), mask(list.fields()), elements);
-        } else if (node instanceof StateNode.Entries map) {
-            return new StateNode.Entries(map.number(), map.type(), mask(map.fields()), maskEntries(map.entries()));
-        }
-        return node;
+        return switch (node) {
+            case StateNode.Value plain
+            when plain.value() instanceof String text -> new StateNode.Value(plain.type(), Secrets.mask(text));
+            case StateNode.Fields object -> new StateNode.Fields(object.number(), object.type(), mask(object.fields()));
+            case StateNode.Elements list
+            when !State.isOfPrimitives(list) -> {
+                // The serialized form of a library's map does not show which value belongs to which key.
+                boolean hidesAll = !list.type().startsWith("java.")
+                        && !list.type().endsWith("[]")
+                        && list.elements().stream().anyMatch(ConsoleTree::isSecret);
+                List<StateNode> elements = list.elements().stream()
+                        .map(each -> hidesAll ? HIDDEN : mask(each))
+                        .toList();
+                yield new StateNode.Elements(list.number(), list.type(), mask(list.fields()), elements);
+            }
+            case StateNode.Entries map ->
+                new StateNode.Entries(map.number(), map.type(), mask(map.fields()), maskEntries(map.entries()));
+            case StateNode.Value _, StateNode.Reference _, StateNode.Elements _ -> node;
+        };
     }
 
     private static Map<String, StateNode> mask(Map<String, StateNode> fields) {

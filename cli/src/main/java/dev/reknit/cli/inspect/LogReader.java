@@ -72,22 +72,21 @@ public final class LogReader implements RecordReader {
     public void read(long position, int type, ByteBuffer data) {
         JournalRecord record = JournalRecord.read(position, type, data);
         boolean isShown = selection.has(record);
-        if (record instanceof JournalRecord.Declared declaration) {
-            declared(declaration);
-        } else if (record instanceof JournalRecord.Run run) {
-            run(run, isShown);
-        } else if (record instanceof JournalRecord.CheckpointPart part) {
-            states.readPart(part);
-        } else if (record instanceof JournalRecord.Commit redo) {
-            commit(position, redo.commit(), isShown);
-        } else if (record instanceof JournalRecord.Unit outcome) {
-            unit(position, outcome.unit(), isShown);
-        } else if (isShown && record instanceof JournalRecord.Call call) {
-            events.accept(call(call));
-        } else if (isShown && record instanceof JournalRecord.Abort abort) {
-            events.accept(new LogEvent.Abort(position, inventory.named(abort.object()), abort.target()));
-        } else if (isShown) {
-            selection.removed(record).forEach(each -> events.accept(new LogEvent.Removal(position, each)));
+        switch (record) {
+            case JournalRecord.Declared declaration -> declared(declaration);
+            case JournalRecord.Run run -> run(run, isShown);
+            case JournalRecord.CheckpointPart part -> states.readPart(part);
+            case JournalRecord.Commit redo -> commit(position, redo.commit(), isShown);
+            case JournalRecord.Unit outcome -> unit(position, outcome.unit(), isShown);
+            case JournalRecord _ when !isShown -> {}
+            case JournalRecord.Call call -> events.accept(call(call));
+            case JournalRecord.Abort abort ->
+                events.accept(new LogEvent.Abort(position, inventory.named(abort.object()), abort.target()));
+            case JournalRecord.Directory _,
+                    JournalRecord.NewestPack _,
+                    JournalRecord.Erasure _,
+                    JournalRecord.Other _ ->
+                selection.removed(record).forEach(each -> events.accept(new LogEvent.Removal(position, each)));
         }
     }
 

@@ -42,11 +42,13 @@ public final class LogText {
     public void print(LogEvent event) {
         printedAny = true;
         String position = Long.toString(event.position());
-        String time = event instanceof LogEvent.Call call
-                ? TIME.format(call.time())
-                : event instanceof LogEvent.Unit unit
-                        ? TIME.format(Instant.ofEpochMilli(unit.unit().millis()))
-                        : event instanceof LogEvent.Commit commit ? TIME.format(commit.time()) : NO_TIME;
+        String time = switch (event) {
+            case LogEvent.Call call -> TIME.format(call.time());
+            case LogEvent.Unit unit ->
+                TIME.format(Instant.ofEpochMilli(unit.unit().millis()));
+            case LogEvent.Commit commit -> TIME.format(commit.time());
+            case LogEvent.Abort _, LogEvent.Removal _, LogEvent.Run _ -> NO_TIME;
+        };
         out.println(" ".repeat(digits - position.length()) + position + "  " + time + "  " + text(event));
         List<LogEvent.Changed> objects = event instanceof LogEvent.Commit commit
                 ? commit.objects()
@@ -82,30 +84,29 @@ public final class LogText {
     }
 
     private static String text(LogEvent event) {
-        if (event instanceof LogEvent.Removal removal) {
-            return Texts.object(removal.object()) + " is removed";
-        }
-        if (event instanceof LogEvent.Run run) {
-            return text(run);
-        }
-        if (event instanceof LogEvent.Unit unit) {
-            return text(unit);
-        }
-        if (event instanceof LogEvent.Commit commit) {
-            return names(commit.objects()) + " "
-                    + (commit.method() == null ? "(no journaled call)" : Texts.plain(commit.method()))
-                    + (commit.arguments() == null ? "" : StateLine.of(commit.arguments()));
-        }
-        String object = event.object() == null ? "an unknown object" : Texts.object(event.object());
-        if (event instanceof LogEvent.Abort abort) {
-            return object + ": the call at " + abort.call() + " was rolled back";
-        }
-        LogEvent.Call call = (LogEvent.Call) event;
+        return switch (event) {
+            case LogEvent.Removal removal -> object(removal) + " is removed";
+            case LogEvent.Run run -> text(run);
+            case LogEvent.Unit unit -> text(unit);
+            case LogEvent.Commit commit ->
+                names(commit.objects()) + " "
+                        + (commit.method() == null ? "(no journaled call)" : Texts.plain(commit.method()))
+                        + (commit.arguments() == null ? "" : StateLine.of(commit.arguments()));
+            case LogEvent.Abort abort -> object(abort) + ": the call at " + abort.call() + " was rolled back";
+            case LogEvent.Call call -> text(call);
+        };
+    }
+
+    private static String object(LogEvent event) {
+        return event.object() == null ? "an unknown object" : Texts.object(event.object());
+    }
+
+    private static String text(LogEvent.Call call) {
         String method = call.method() == null ? "a call" : Texts.plain(call.method());
         String version = call.version() > 1 ? " version " + call.version() : "";
         String arguments = call.arguments() == null ? " (" + call.unreadable() + ")" : StateLine.of(call.arguments());
         String mark = call.mark() == null ? "" : "  rolled back: mark at " + call.mark();
-        return object + " " + method + version + arguments + mark;
+        return object(call) + " " + method + version + arguments + mark;
     }
 
     private static String text(LogEvent.Unit event) {

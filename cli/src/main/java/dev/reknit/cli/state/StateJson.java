@@ -58,14 +58,15 @@ public final class StateJson {
         if (references.getOrDefault(number, 0) > 1) {
             object.put("@id", number);
         }
-        if (node instanceof StateNode.Fields fields) {
-            fields.fields().forEach((name, value) -> object.put(name, value(value)));
-            return object;
-        }
-        if (node instanceof StateNode.Entries map) {
-            return entries(map, object);
-        }
-        return elements((StateNode.Elements) node, object);
+        return switch (node) {
+            case StateNode.Fields fields -> {
+                fields.fields().forEach((name, value) -> object.put(name, value(value)));
+                yield object;
+            }
+            case StateNode.Entries map -> entries(map, object);
+            case StateNode.Elements list -> elements(list, object);
+            case StateNode.Value _, StateNode.Reference _ -> throw new AssertionError(node);
+        };
     }
 
     private Object elements(StateNode.Elements list, Map<String, @Nullable Object> object) {

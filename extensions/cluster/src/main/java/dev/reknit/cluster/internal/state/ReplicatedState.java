@@ -133,38 +133,32 @@ public final class ReplicatedState {
      */
     public synchronized Answer apply(long index, Command command, boolean answered) {
         byte[] result = null;
-        if (command instanceof Call call) {
-            result = make(place(index), call, answered);
-        } else if (command instanceof Command.Batch batch) {
-            result = make(index, batch, answered);
-        } else if (command instanceof Found found) {
-            found(found, place(index));
-        } else if (command instanceof Command.Reserve reserve) {
-            reserved.put(reserve.object(), reserve.member());
-        } else if (command instanceof Command.Skip skip) {
-            skip(skip.index());
-        } else if (command instanceof Command.Take take) {
-            leases.take(take, index);
-            advance(take.millis());
-        } else if (command instanceof Command.Hold hold) {
-            leases.hold(hold, index);
-        } else if (command instanceof Command.Upgrade upgrade) {
-            if (protocol < Protocol.REMOVAL) {
-                unrecordedImports = !objects.isEmpty() || !reserved.isEmpty();
+        switch (command) {
+            case Call call -> result = make(place(index), call, answered);
+            case Command.Batch batch -> result = make(index, batch, answered);
+            case Found found -> found(found, place(index));
+            case Command.Reserve reserve -> reserved.put(reserve.object(), reserve.member());
+            case Command.Skip skip -> skip(skip.index());
+            case Command.Take take -> {
+                leases.take(take, index);
+                advance(take.millis());
             }
-            protocol = Math.max(protocol, upgrade.protocol());
-        } else if (command instanceof Command.Remove remove) {
-            remove(remove, index);
-        } else if (command instanceof Command.Imported imported) {
-            imports.addAll(imported.fingerprints());
-        } else if (command instanceof Command.Decide decide) {
-            decide(decide);
-        } else if (command instanceof Command.Differ differ) {
-            differ.objects()
-                    .forEach(object ->
-                            with(find(object), each -> each.decisions().differ(millis)));
-        } else if (command instanceof Command.Compare) {
-            sample(place(index));
+            case Command.Hold hold -> leases.hold(hold, index);
+            case Command.Upgrade upgrade -> {
+                if (protocol < Protocol.REMOVAL) {
+                    unrecordedImports = !objects.isEmpty() || !reserved.isEmpty();
+                }
+                protocol = Math.max(protocol, upgrade.protocol());
+            }
+            case Command.Remove remove -> remove(remove, index);
+            case Command.Imported imported -> imports.addAll(imported.fingerprints());
+            case Command.Decide decide -> decide(decide);
+            case Command.Differ differ ->
+                differ.objects()
+                        .forEach(object ->
+                                with(find(object), each -> each.decisions().differ(millis)));
+            case Command.Compare _ -> sample(place(index));
+            case Command.Padding _ -> {}
         }
         return new Answer(index, result == null ? Wire.NOTHING : result);
     }

@@ -109,33 +109,38 @@ final class HistoryIndex {
 
     private void noteContent(JournalRecord record, BasePacks packs) {
         long position = record.position();
-        if (record instanceof JournalRecord.Commit redo) {
-            noteCommit(position, redo.commit(), packs);
-        } else if (record instanceof JournalRecord.Declared declared) {
-            Declaration declaration = declared.declaration();
-            ObjectHistory object =
-                    register(new Identity(declaration.name().intern(), declaration.key()), declared.object());
-            if (declared.isCreation()) {
-                object.addCreation(position);
+        switch (record) {
+            case JournalRecord.Commit redo -> noteCommit(position, redo.commit(), packs);
+            case JournalRecord.Declared declared -> {
+                Declaration declaration = declared.declaration();
+                ObjectHistory object =
+                        register(new Identity(declaration.name().intern(), declaration.key()), declared.object());
+                if (declared.isCreation()) {
+                    object.addCreation(position);
+                }
             }
-        } else if (record instanceof JournalRecord.CheckpointPart ofCheckpoint) {
-            if (ofCheckpoint.part().isFirst()) {
-                register(CheckpointHeader.read(ofCheckpoint.data().duplicate()).identity(), ofCheckpoint.object());
+            case JournalRecord.CheckpointPart ofCheckpoint -> {
+                if (ofCheckpoint.part().isFirst()) {
+                    register(
+                            CheckpointHeader.read(ofCheckpoint.data().duplicate())
+                                    .identity(),
+                            ofCheckpoint.object());
+                }
+                notePart(ofCheckpoint, completed -> find(ofCheckpoint.object()).ifPresent(it -> it.add(completed)));
             }
-            notePart(ofCheckpoint, completed -> find(ofCheckpoint.object()).ifPresent(it -> it.add(completed)));
-        } else if (record instanceof JournalRecord.Call call) {
-            find(call.object()).ifPresent(object -> object.addCommand(call.object(), position));
-        } else if (record instanceof JournalRecord.Erasure erasure) {
-            erasures.putAll(erasure.tombstones());
-        } else if (record instanceof JournalRecord.Abort abort) {
-            find(abort.object()).ifPresent(object -> object.addAbort(abort.target(), position));
-        } else if (record instanceof JournalRecord.Unit outcome
-                && outcome.unit().kind().isKept()) { // The transaction has committed.
-            for (TransactionRecord.Part each : outcome.unit().parts()) {
-                find(each.object()).ifPresent(object -> object.addCommit(each.position(), position));
+            case JournalRecord.Call call ->
+                find(call.object()).ifPresent(object -> object.addCommand(call.object(), position));
+            case JournalRecord.Erasure erasure -> erasures.putAll(erasure.tombstones());
+            case JournalRecord.Abort abort ->
+                find(abort.object()).ifPresent(object -> object.addAbort(abort.target(), position));
+            case JournalRecord.Unit outcome
+            when outcome.unit().kind().isKept() -> { // The transaction has committed.
+                for (TransactionRecord.Part each : outcome.unit().parts()) {
+                    find(each.object()).ifPresent(object -> object.addCommit(each.position(), position));
+                }
             }
-        } else {
-            DirectoryItem.in(record).forEach(each -> noteEntry(position, each.identity(), each.entry(), packs));
+            default ->
+                DirectoryItem.in(record).forEach(each -> noteEntry(position, each.identity(), each.entry(), packs));
         }
     }
 
