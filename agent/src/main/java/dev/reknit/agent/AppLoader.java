@@ -166,12 +166,6 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return !location.isEmpty() && location.equals(Origin.in(from, subclass).location());
     }
 
-    /** Returns the Java version that the woven classes will run on, which is that of this JVM. */
-    @Override
-    public int java() {
-        return Runtime.version().feature();
-    }
-
     // ---- class files and their origins
 
     @Override

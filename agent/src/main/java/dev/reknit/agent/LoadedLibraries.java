@@ -81,7 +81,7 @@ final class LoadedLibraries {
             weaveReporter.warn(loader, first, WeaveCode.LIBRARY_UNWOVEN, "its library is not woven: " + refusal);
             return Optional.empty();
         }
-        return Optional.of(new LibraryWeaver(classes, others, classes.keySet(), appLoader.index(), appLoader.java()));
+        return Optional.of(new LibraryWeaver(classes, others, classes.keySet(), appLoader.index()));
     }
 
     /** Reads the classes in the jar or folder of a class, by path. The jar may be nested in another. */

@@ -65,10 +65,8 @@ public final class Startup {
             loaded.weave(null);
             System.setProperty(ATTACHED, String.join("\n", weaveReporter.lines()));
         } else if (before) {
-            // Another agent has already loaded classes of the application, or the AOT cache of Java 24 or newer.
-            if (Runtime.version().feature() >= 24) {
-                weaveReporter.hint(". If the JVM uses an AOT cache (-XX:AOTCache), train that cache with the agent");
-            }
+            // Another agent has already loaded classes of the application, or an AOT cache has.
+            weaveReporter.hint(". If the JVM uses an AOT cache (-XX:AOTCache), train that cache with the agent");
             loaded.weave(ClassLoader.getSystemClassLoader());
             weaveReporter.hint("");
         }

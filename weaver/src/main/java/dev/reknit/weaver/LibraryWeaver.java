@@ -40,7 +40,6 @@ public final class LibraryWeaver {
     private final ClassIndex index;
     private final Library library = new Library();
     private final TrackingDecisions decisions;
-    private final int java;
 
     /**
      * Surveys the libraries.
@@ -49,17 +48,11 @@ public final class LibraryWeaver {
      * @param others the class files that stay unwoven here, but may use their fields
      * @param tracked the internal names of the types to track, together with their subtypes and their state
      * @param original finds the unwoven classes of the libraries, and those that they name
-     * @param java the lowest Java version that they will run on; 0 if it is not known
      */
     public LibraryWeaver(
-            Map<String, byte[]> classes,
-            Collection<byte[]> others,
-            Collection<String> tracked,
-            ClassIndex original,
-            int java) {
+            Map<String, byte[]> classes, Collection<byte[]> others, Collection<String> tracked, ClassIndex original) {
         this.names = Set.copyOf(classes.keySet());
         this.original = original;
-        this.java = java;
         classes.values().forEach(each -> RawClassFile.of(each).ifPresent(raw -> extended.add(raw.superName())));
         this.index = original.forWeaving(library);
         this.decisions = new TrackingDecisions(index, library);
@@ -144,11 +137,6 @@ public final class LibraryWeaver {
         @Override
         public boolean isClosed() {
             return true;
-        }
-
-        @Override
-        public int java() {
-            return java;
         }
 
         @Override

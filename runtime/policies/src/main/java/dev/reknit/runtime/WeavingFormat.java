@@ -15,7 +15,7 @@ package dev.reknit.runtime;
  */
 public final class WeavingFormat {
     /** The format of this release. It increases whenever woven code, or a signature that woven code calls, changes. */
-    public static final int NUMBER = 2;
+    public static final int NUMBER = 3;
 
     /** The format of a class that was woven before formats were numbered. */
     public static final int NONE = 0;

@@ -86,7 +86,7 @@ final class ProjectLibraries {
         Set<String> tracked = new TreeSet<>(decisions.stateTypes());
         tracked.addAll(created());
         inPackagesOf(classes.keySet()).forEach(each -> classPath.find(each).ifPresent(others::add));
-        LibraryWeaver ofAll = new LibraryWeaver(classes, others, tracked, index, /* java= */ 0);
+        LibraryWeaver ofAll = new LibraryWeaver(classes, others, tracked, index);
         Set<String> reached = ofAll.stateTypes();
         namesByLibrary.forEach((library, names) -> {
             LibraryWeaver weaver = names.size() == classes.size() ? ofAll : weaverOf(names, reached);
@@ -115,7 +115,7 @@ final class ProjectLibraries {
                 rest.add(classFile);
             }
         });
-        return new LibraryWeaver(selected, rest, tracked, index, /* java= */ 0);
+        return new LibraryWeaver(selected, rest, tracked, index);
     }
 
     private static boolean isWoven(byte[] classFile) {

@@ -16,14 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class Creations extends MethodVisitor {
     private static final String COLLECTIONS = "dev/reknit/runtime/state/collections/";
 
-    /**
-     * The JDK classes that have two tracked counterparts. The second is for Java 21 and later, where these classes have
-     * methods that use types missing from older versions.
-     */
-    private static final Set<String> SEQUENCED = Set.of("java/util/LinkedHashMap", "java/util/LinkedHashSet");
-
-    private static final int JAVA_WITH_SEQUENCED = 21;
-    private static final int VERSION_OF_JAVA_0 = 44;
     static final Set<String> REPLACED = Set.of(
             "java/util/HashMap",
             "java/util/LinkedHashMap",
@@ -42,7 +34,7 @@ final class Creations extends MethodVisitor {
             "java/util/concurrent/CopyOnWriteArrayList",
             "java/util/concurrent/CopyOnWriteArraySet");
 
-    /** The factory methods of Java 19 that take the expected number of elements. */
+    /** The factory methods that take the expected number of elements. */
     private static final Set<String> FACTORIES = Set.of(
             "java/util/HashMap.newHashMap",
             "java/util/LinkedHashMap.newLinkedHashMap",
@@ -50,9 +42,6 @@ final class Creations extends MethodVisitor {
             "java/util/LinkedHashSet.newLinkedHashSet");
 
     private static final String NEW_COLLECTIONS = COLLECTIONS + "NewCollections";
-
-    /** The lowest Java version that the class will run on. */
-    private final int java;
 
     private final Construction construction;
 
@@ -68,15 +57,8 @@ final class Creations extends MethodVisitor {
     /** The class whose method {@code created} marks each collection; null if they are not marked. */
     private @Nullable String marker;
 
-    /**
-     * Creates the visitor.
-     *
-     * @param version the class file version
-     * @param java the lowest Java version that the class will run on, if that is known to be higher
-     */
-    Creations(MethodVisitor next, int version, int java, boolean isConstructor) {
+    Creations(MethodVisitor next, boolean isConstructor) {
         super(OpenedClassReader.ASM_API, next);
-        this.java = Math.max(java, (version & 0xffff) - VERSION_OF_JAVA_0);
         this.construction = new Construction(isConstructor);
     }
 
@@ -86,26 +68,9 @@ final class Creations extends MethodVisitor {
         return this;
     }
 
-    /**
-     * The tracked twin of a class; the class itself if it has none.
-     *
-     * @param java the lowest version of Java that it will run on
-     */
-    static String twin(String name, int java) {
-        if (!REPLACED.contains(name)) {
-            return name;
-        }
-        boolean sequenced = java >= JAVA_WITH_SEQUENCED && SEQUENCED.contains(name);
-        return COLLECTIONS + (sequenced ? "Sequenced" : "Tracked") + name.substring(name.lastIndexOf('/') + 1);
-    }
-
-    private String twin(String name) {
-        return twin(name, java);
-    }
-
-    /** Returns whether a twin must be replaced at run time if the code runs on a newer Java version. */
-    private boolean dependsOnRuntimeVersion(String name) {
-        return java < JAVA_WITH_SEQUENCED && SEQUENCED.contains(name);
+    /** The tracked twin of a class; the class itself if it has none. */
+    static String twin(String name) {
+        return REPLACED.contains(name) ? COLLECTIONS + "Tracked" + name.substring(name.lastIndexOf('/') + 1) : name;
     }
 
     @Override
@@ -165,11 +130,6 @@ final class Creations extends MethodVisitor {
         boolean ofCreated = name.equals("<init>") && !construction.recordConstructorCall();
         super.visitMethodInsn(opcode, ofCreated ? twin(owner) : owner, name, descriptor, isInterface);
         boolean isOnStack = ofCreated && !staysOnStack.isEmpty() && staysOnStack.pop();
-        if (isOnStack && dependsOnRuntimeVersion(owner)) {
-            // Let the runtime exchange the new collection for the twin that fits its Java version.
-            String type = "L" + twin(owner) + ";";
-            super.visitMethodInsn(Opcodes.INVOKESTATIC, NEW_COLLECTIONS, "fitting", "(" + type + ")" + type, false);
-        }
         if (owner.equals(NEW_COLLECTIONS) || (REPLACED.contains(owner) && (isOnStack || name.equals("clone")))) {
             mark(mv, marker);
         }
@@ -207,10 +167,6 @@ final class Creations extends MethodVisitor {
         }
         if (handle.getTag() != Opcodes.H_NEWINVOKESPECIAL) {
             return handle;
-        }
-        if (dependsOnRuntimeVersion(owner) && handle.getDesc().equals("()V")) {
-            String factory = owner.equals("java/util/LinkedHashMap") ? "linkedHashMap" : "linkedHashSet";
-            return new Handle(Opcodes.H_INVOKESTATIC, NEW_COLLECTIONS, factory, "()L" + owner + ";", false);
         }
         return new Handle(handle.getTag(), twin(owner), handle.getName(), handle.getDesc(), handle.isInterface());
     }

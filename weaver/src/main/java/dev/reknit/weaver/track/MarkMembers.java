@@ -114,7 +114,8 @@ final class MarkMembers {
         code.visitInsn(Opcodes.RETURN);
         code.visitMaxs(4, 3);
         code.visitEnd();
-        // JDK 17 compiles no method that has an unresolved dynamic constant, so that branch is a method of its own.
+        // HotSpot may not compile a method that has an unresolved dynamic constant, so that branch is a method of its
+        // own.
         setFirst(into.visitMethod(access, Names.BORN, "(L" + owner + ";J)V", null, null));
     }
 

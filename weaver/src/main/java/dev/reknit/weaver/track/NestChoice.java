@@ -26,7 +26,6 @@ final class NestChoice {
     private final Superclasses superclasses;
     private final Superclasses.Known isSuperclassTracked;
     private final Predicate<String> isExtended;
-    private final int minJavaVersion;
     private final Map<String, Optional<TrackedClass>> chosen = new LinkedHashMap<>();
 
     /**
@@ -35,21 +34,18 @@ final class NestChoice {
      * @param fields decides whether each field of the nest is logged or copied
      * @param isSuperclassTracked tests a superclass in another nest; yields null if its tracking cannot be known
      * @param isExtended tests whether a class is known to be a superclass of a tracked class
-     * @param minJavaVersion the lowest Java version that the classes will run on, as far as it is known
      */
     NestChoice(
             NestMembers nest,
             FieldChoice fields,
             Superclasses superclasses,
             Superclasses.Known isSuperclassTracked,
-            Predicate<String> isExtended,
-            int minJavaVersion) {
+            Predicate<String> isExtended) {
         this.nest = nest;
         this.fields = fields;
         this.superclasses = superclasses;
         this.isSuperclassTracked = isSuperclassTracked;
         this.isExtended = isExtended;
-        this.minJavaVersion = minJavaVersion;
     }
 
     TrackedNest choose() {
@@ -61,11 +57,7 @@ final class NestChoice {
             }
         }
         return new TrackedNest(
-                members,
-                /* saved= */ Map.of(),
-                /* inheritingMark= */ Set.of(),
-                minJavaVersion,
-                /* foreignFields= */ Map.of());
+                members, /* saved= */ Map.of(), /* inheritingMark= */ Set.of(), /* foreignFields= */ Map.of());
     }
 
     /**

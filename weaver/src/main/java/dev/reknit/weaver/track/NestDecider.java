@@ -197,9 +197,8 @@ final class NestDecider {
                 index,
                 hasIndirectWrites,
                 (type, field) -> outsideAccess.canWeaveAllAccessors(type, field, nestMembers, plans));
-        TrackedNest nest = new NestChoice(
-                        nestMembers, fields, superclasses, tracked, checkpointedTypes::isInherited, scope.java())
-                .choose();
+        TrackedNest nest =
+                new NestChoice(nestMembers, fields, superclasses, tracked, checkpointedTypes::isInherited).choose();
         TrackedNest chosen = roots.durable() ? saving.choose(nest, nestMembers, tracked, plans) : nest;
         // Only the topmost tracked or saveable class of a hierarchy declares the mark field.
         Set<String> inheritingMark = new MarkSubclasses(chosen, nestMembers, index, tracked, decisions).find();

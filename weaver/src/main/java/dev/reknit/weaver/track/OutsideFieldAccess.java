@@ -177,11 +177,7 @@ final class OutsideFieldAccess {
     /** Returns a nest without members, for a class that needs barriers only for the fields of other classes. */
     private TrackedNest nestWithoutMembers(Map<MemberReference, TrackedClass> foreignFields) {
         return new TrackedNest(
-                /* members= */ Map.of(),
-                /* saved= */ Map.of(),
-                /* inheritingMark= */ Set.of(),
-                scope.java(),
-                foreignFields);
+                /* members= */ Map.of(), /* saved= */ Map.of(), /* inheritingMark= */ Set.of(), foreignFields);
     }
 
     /** Returns the fields of other classes for which a class would need barriers if all those classes were tracked. */

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  *     excluded, although their code has barriers too
  * @param saved the saveable classes; empty if no instance of the nest is durable
  * @param inheritingMark the tracked or saveable classes that inherit their mark field; the others declare it
- * @param minJavaVersion the lowest Java version that the woven classes will run on, if it is known to be higher than
- *     their class file version
  * @param foreignFields the tracked classes of other nests whose fields this nest accesses with barriers, by field
  *     reference
  */
@@ -23,26 +21,25 @@ public record TrackedNest(
         Map<String, TrackedClass> members,
         Map<String, SavedClass> saved,
         Set<String> inheritingMark,
-        int minJavaVersion,
         Map<MemberReference, TrackedClass> foreignFields) {
-    /** Creates a nest that runs on any Java version that its class files allow. */
+    /** Creates a nest without saveable classes and foreign fields. */
     public TrackedNest(Map<String, TrackedClass> members, Set<String> inheritingMark) {
-        this(members, /* saved= */ Map.of(), inheritingMark, /* minJavaVersion= */ 0, /* foreignFields= */ Map.of());
+        this(members, /* saved= */ Map.of(), inheritingMark, /* foreignFields= */ Map.of());
     }
 
     /** Returns a copy with these saveable classes. */
     TrackedNest with(Map<String, SavedClass> others) {
-        return new TrackedNest(members, others, inheritingMark, minJavaVersion, foreignFields);
+        return new TrackedNest(members, others, inheritingMark, foreignFields);
     }
 
     /** Returns a copy with these classes of other nests. */
     TrackedNest withForeignFields(Map<MemberReference, TrackedClass> others) {
-        return new TrackedNest(members, saved, inheritingMark, minJavaVersion, others);
+        return new TrackedNest(members, saved, inheritingMark, others);
     }
 
     /** Returns a copy with these classes that inherit their mark. */
     TrackedNest withInheritingMark(Set<String> known) {
-        return new TrackedNest(members, saved, known, minJavaVersion, foreignFields);
+        return new TrackedNest(members, saved, known, foreignFields);
     }
 
     /**

@@ -90,14 +90,6 @@ public final class TrackingDecisions {
         default boolean isClosed() {
             return false;
         }
-
-        /**
-         * Returns the lowest Java version that the classes will run on, if it is known to be higher than their class
-         * file version.
-         */
-        default int java() {
-            return 0;
-        }
     }
 
     /**

@@ -262,7 +262,7 @@ public final class TrackingRewriter extends ClassVisitor {
 
     /** Returns the visitor that replaces new JDK collections, followed by the one that handles {@code clone()}. */
     private Creations creations(MethodVisitor next, boolean isConstructor) {
-        return new Creations(new Clones(next, nest, type, index), type.version(), nest.minJavaVersion(), isConstructor)
+        return new Creations(new Clones(next, nest, type, index), isConstructor)
                 .markedBy(index.weavesLibrary() ? Names.LIBRARY_LOG : null);
     }
 

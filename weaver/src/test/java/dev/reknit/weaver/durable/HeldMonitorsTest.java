@@ -84,7 +84,7 @@ class HeldMonitorsTest {
                 }
             };
             if (isVirtual) {
-                Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, run);
+                Thread.startVirtualThread(run);
             } else {
                 new Thread(run, "other thread").start();
             }
@@ -103,11 +103,11 @@ class HeldMonitorsTest {
         }
     }
 
-    /** Combines each class with each kind of thread that this Java version has. */
+    /** Combines each class with each kind of thread. */
     static Stream<Arguments> kinds() {
         return Stream.of("Modifiers", "Blocks", "Retried", "Parts", "Durables")
                 .flatMap(kind -> Stream.of(false, true)
-                        .filter(isVirtual -> !isVirtual || Runtime.version().feature() >= 21 && !kind.equals("Parts"))
+                        .filter(isVirtual -> !isVirtual || !kind.equals("Parts"))
                         .map(isVirtual -> Arguments.of(kind, isVirtual)));
     }
 

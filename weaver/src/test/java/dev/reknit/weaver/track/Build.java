@@ -37,7 +37,7 @@ final class Build {
     private final Map<String, byte[]> classes = new TreeMap<>();
     private final Map<String, ClassReport> reports = new HashMap<>();
     private final Set<String> excluded = new HashSet<>();
-    private String release = "17";
+    private String release = "25";
 
     /** Compiles classes, each from a text that begins with its package. */
     static Build of(String... sources) {

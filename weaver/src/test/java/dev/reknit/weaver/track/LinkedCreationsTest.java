@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
@@ -17,7 +18,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Linked collections created by code that was compiled and woven for Java 17, on whichever Java runs the test. */
+/** Linked collections that woven code creates. */
 class LinkedCreationsTest {
     /** Creates them in all ways. */
     @SuppressWarnings("unused")
@@ -49,13 +50,11 @@ class LinkedCreationsTest {
         }
     }
 
-    private static final boolean SEQUENCED = Runtime.version().feature() >= 21;
-
     @ParameterizedTest
     @ValueSource(
             strings = {"field", "map", "sized", "by access", "copy", "reference", "set", "copied set", "set reference"})
     @SuppressWarnings("unchecked")
-    void collectionCreatedByJava17Code_hasACorrectReversedView(String how) throws Exception {
+    void createdCollection_hasACorrectReversedView(String how) throws Exception {
         Class<?> type = new TrackedLoader(LinkedCreationsTest.class).loadClass(Creator.class.getName());
         Object creator = type.getConstructor().newInstance();
         Object created = type.getMethod("create", String.class).invoke(creator, how);
@@ -67,23 +66,15 @@ class LinkedCreationsTest {
         } else {
             ((Collection<String>) created).addAll(List.of("a", "b"));
         }
-        if (SEQUENCED) {
-            assertThat(reversed(created)).containsExactly("b", "a");
-        }
-    }
-
-    private static List<Object> reversed(Object created) throws Exception {
-        Class<?> face = Class.forName("java.util.Sequenced" + (created instanceof Map ? "Map" : "Collection"));
-        Object reversed = face.getMethod("reversed").invoke(created);
-        List<Object> all = new ArrayList<>();
-        Iterator<?> each = (reversed instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) reversed).iterator();
-        each.forEachRemaining(all::add);
-        return all;
+        SequencedCollection<?> keys = created instanceof SequencedMap<?, ?> map
+                ? map.reversed().sequencedKeySet()
+                : ((SequencedCollection<?>) created).reversed();
+        assertThat(keys).hasToString("[b, a]");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"HashMap", "LinkedHashMap", "HashSet", "LinkedHashSet"})
-    void factoriesOfJava19_createTrackedCollections(String kind) {
+    void factories_createTrackedCollections(String kind) {
         List<String> called = new ArrayList<>();
         Creations creations = new Creations(
                 new MethodVisitor(Opcodes.ASM9) {
@@ -97,8 +88,6 @@ class LinkedCreationsTest {
                         called.add(((Handle) all[0]).getOwner());
                     }
                 },
-                Opcodes.V21,
-                0,
                 false);
         String type = "(I)Ljava/util/" + kind + ";";
         Handle reference = new Handle(Opcodes.H_INVOKESTATIC, "java/util/" + kind, "new" + kind, type, false);

@@ -162,7 +162,7 @@ class ReadingCallsTest {
         names.forEach(each -> classes.put(each, build.classFile(each)));
         ClassIndex others = ClassIndex.of(Build.class.getClassLoader());
         ClassIndex index = new ClassIndex(name -> ALL.contains(name) ? build.classFile(name) : others.read(name));
-        return new LibraryWeaver(classes, List.of(), List.of("game/Game"), index, /* java= */ 0)
+        return new LibraryWeaver(classes, List.of(), List.of("game/Game"), index)
                 .weave("game/Game", build.classFile("game/Game"));
     }
 

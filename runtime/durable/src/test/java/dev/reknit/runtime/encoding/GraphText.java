@@ -75,7 +75,7 @@ final class GraphText {
     }
 
     private String body(Object object) {
-        return object.getClass().getSimpleName().replaceFirst("^(Tracked|Sequenced)", "") + ' ' + contents(object);
+        return object.getClass().getSimpleName().replaceFirst("^Tracked", "") + ' ' + contents(object);
     }
 
     private String contents(Object object) {

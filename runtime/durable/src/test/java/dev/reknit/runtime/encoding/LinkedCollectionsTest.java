@@ -2,46 +2,28 @@ package dev.reknit.runtime.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
+import dev.reknit.runtime.state.collections.TrackedLinkedHashMap;
+import dev.reknit.runtime.state.collections.TrackedLinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Woven code replaces linked maps and sets with different classes on Java 17 and on later versions. */
+/** Linked maps and sets are recovered as their tracked classes. */
 class LinkedCollectionsTest {
-    private static final String PACKAGE = "dev.reknit.runtime.state.collections.";
-    private static final String[] TWINS =
-            Runtime.version().feature() < 21 ? new String[] {"Tracked"} : new String[] {"Tracked", "Sequenced"};
+    @Test
+    void trackedLinkedMap_isRecoveredInOrder() {
+        Map<Object, Object> map = new TrackedLinkedHashMap<>();
+        map.put("z", 1);
+        map.put("a", 2);
 
-    @SuppressWarnings("unchecked")
-    private static <T> T make(String twin, String name) throws ReflectiveOperationException {
-        return (T) Class.forName(PACKAGE + twin + name).getConstructor().newInstance();
+        assertThat((Map<?, ?>) Saved.copy(map)).hasToString("{z=1, a=2}").isInstanceOf(TrackedLinkedHashMap.class);
     }
 
     @Test
-    void trackedLinkedMap_isRecoveredInOrder() throws ReflectiveOperationException {
-        for (String twin : TWINS) {
-            Map<Object, Object> map = make(twin, "LinkedHashMap");
-            map.put("z", 1);
-            map.put("a", 2);
-            Map<?, ?> copy = (Map<?, ?>) Saved.copy(map);
-            assertThat(copy).hasToString("{z=1, a=2}").isInstanceOf(Class.forName(newest("LinkedHashMap")));
-        }
-    }
+    void trackedLinkedSet_isRecoveredInOrder() {
+        Set<?> copy = (Set<?>) Saved.copy(new TrackedLinkedHashSet<>(List.of("z", "a")));
 
-    @Test
-    void trackedLinkedSet_isRecoveredInOrder() throws ReflectiveOperationException {
-        for (String twin : TWINS) {
-            Set<Object> set = make(twin, "LinkedHashSet");
-            set.addAll(List.of("z", "a"));
-            Set<?> copy = (Set<?>) Saved.copy(set);
-            assertThat(new ArrayList<>(copy)).hasToString("[z, a]");
-            assertThat(copy).isInstanceOf(Class.forName(newest("LinkedHashSet")));
-        }
-    }
-
-    private static String newest(String name) {
-        return PACKAGE + TWINS[TWINS.length - 1] + name;
+        assertThat(copy).hasToString("[z, a]").isInstanceOf(TrackedLinkedHashSet.class);
     }
 }

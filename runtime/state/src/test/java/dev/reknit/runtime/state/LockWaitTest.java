@@ -2,7 +2,6 @@ package dev.reknit.runtime.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.runtime.Environment;
@@ -303,7 +302,6 @@ class LockWaitTest {
     /** Each reading advances the clock by one second. */
     @Test
     void blockedVirtualThreadWithChanges_isSuspectedOfDeadlockAfterADelay() throws Exception {
-        assumeTrue(Runtime.version().feature() >= 21, "there are no virtual threads");
         AtomicReference<Thread> other = new AtomicReference<>();
         CountDownLatch end = new CountDownLatch(1);
         Runnable task = () -> {
@@ -318,8 +316,7 @@ class LockWaitTest {
         Environment environment = new Environment(
                 clock(() -> TimeUnit.SECONDS.toNanos(seconds.incrementAndGet())), SystemTime.INSTANCE, null);
         synchronized (account) {
-            Object unused =
-                    Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
+            Thread.startVirtualThread(task);
             while (other.get() == null || other.get().getState() != Thread.State.BLOCKED) {
                 Thread.onSpinWait();
             }

@@ -198,7 +198,7 @@ class WeavingFormatTest {
         ClassIndex index = new ClassIndex(name -> name.equals(NODE) ? node : jdk.read(name));
         Path copy = shop.classes.resolve(NODE + ".class");
         Files.createDirectories(copy.getParent());
-        Files.write(copy, new LibraryWeaver(Map.of(NODE, node), List.of(), List.of(NODE), index, 0).weave(NODE, node));
+        Files.write(copy, new LibraryWeaver(Map.of(NODE, node), List.of(), List.of(NODE), index).weave(NODE, node));
         return shop.classes;
     }
 

@@ -8,27 +8,26 @@ import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateWriter;
 import dev.reknit.runtime.state.collections.ViewAccess;
-import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The serializers of views, such as {@link Collections#unmodifiableList}, which have no contents of their own. A view
@@ -73,11 +72,10 @@ public final class Views extends Serializer {
                 ALL.get(Collections.unmodifiableNavigableMap(MAP).getClass()));
         ALL.put(KeySetSerializer.PLAIN.type(), KeySetSerializer.PLAIN);
         ALL.put(KeySetSerializer.TRACKED.type(), KeySetSerializer.TRACKED);
-        if (Runtime.version().feature() >= LinkedSerializers.JAVA_WITH_SEQUENCED) {
-            addSinceJava21("unmodifiableSequencedCollection", new ArrayList<>());
-            addSinceJava21("unmodifiableSequencedSet", new LinkedHashSet<>());
-            addSinceJava21("unmodifiableSequencedMap", new LinkedHashMap<>());
-        }
+        Views.<SequencedCollection<Object>>add(
+                "unmodifiableSequencedCollection", Collections::unmodifiableSequencedCollection, new ArrayList<>());
+        Views.<SequencedSet<Object>>add("unmodifiableSequencedSet", Collections::unmodifiableSequencedSet, SET);
+        Views.<SequencedMap<Object, Object>>add("unmodifiableSequencedMap", Collections::unmodifiableSequencedMap, MAP);
     }
 
     private final Function<StateReader, Object> make;
@@ -114,24 +112,6 @@ public final class Views extends Serializer {
             throw from.damaged("a view of nothing");
         }
         return (T) backing;
-    }
-
-    /** Registers a view whose factory method does not exist in Java 17. */
-    private static void addSinceJava21(String name, Object sample) {
-        Method method = Stream.of(Collections.class.getMethods())
-                .filter(each -> each.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
-        Views.<Object>add(
-                name,
-                backing -> {
-                    try {
-                        return method.invoke(null, backing);
-                    } catch (ReflectiveOperationException e) {
-                        throw new IllegalArgumentException(e);
-                    }
-                },
-                sample);
     }
 
     @Override

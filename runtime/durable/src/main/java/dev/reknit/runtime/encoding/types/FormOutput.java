@@ -213,7 +213,7 @@ final class FormOutput extends ObjectOutputStream {
         }
 
         @Override
-        @SuppressWarnings("deprecation")
+        @SuppressWarnings("removal")
         public void write(ObjectOutput out) {}
     }
 }

@@ -5,18 +5,25 @@ import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 
 /** The entries of a {@link LinkedHashTable}, in its order or backwards. */
-class ChainEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements TrackedCollection {
-    final transient LinkedHashTable<K, V> chain;
-    final transient boolean backwards;
+final class ChainEntries<K, V> extends AbstractSet<Map.Entry<K, V>>
+        implements SequencedSet<Map.Entry<K, V>>, TrackedCollection {
+    private final transient LinkedHashTable<K, V> chain;
+    private final transient boolean backwards;
 
     ChainEntries(LinkedHashTable<K, V> chain, boolean backwards) {
         this.chain = chain;
         this.backwards = backwards;
+    }
+
+    @Override
+    public SequencedSet<Map.Entry<K, V>> reversed() {
+        return new ChainEntries<>(chain, !backwards);
     }
 
     @Override

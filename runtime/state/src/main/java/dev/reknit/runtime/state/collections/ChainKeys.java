@@ -4,18 +4,24 @@ import dev.reknit.runtime.state.TrackedCollection;
 import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 
 /** The keys of a {@link LinkedHashTable}, in its order or backwards. */
-class ChainKeys<K> extends AbstractSet<K> implements TrackedCollection {
-    final transient LinkedHashTable<K, ?> chain;
-    final transient boolean backwards;
+final class ChainKeys<K> extends AbstractSet<K> implements SequencedSet<K>, TrackedCollection {
+    private final transient LinkedHashTable<K, ?> chain;
+    private final transient boolean backwards;
 
     ChainKeys(LinkedHashTable<K, ?> chain, boolean backwards) {
         this.chain = chain;
         this.backwards = backwards;
+    }
+
+    @Override
+    public SequencedSet<K> reversed() {
+        return new ChainKeys<>(chain, !backwards);
     }
 
     @Override

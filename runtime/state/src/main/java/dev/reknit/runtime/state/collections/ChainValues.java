@@ -4,20 +4,26 @@ import dev.reknit.runtime.state.TrackedCollection;
 import java.util.AbstractCollection;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.SequencedCollection;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 
 /** The values of a {@link TrackedLinkedHashMap}, in its order or backwards. */
-class ChainValues<V> extends AbstractCollection<V> implements TrackedCollection {
-    final transient TrackedLinkedHashMap<?, V> map;
+final class ChainValues<V> extends AbstractCollection<V> implements SequencedCollection<V>, TrackedCollection {
+    private final transient TrackedLinkedHashMap<?, V> map;
     private final transient LinkedHashTable<?, V> chain;
-    final transient boolean backwards;
+    private final transient boolean backwards;
 
     ChainValues(TrackedLinkedHashMap<?, V> map, boolean backwards) {
         this.map = map;
         this.chain = map.chain;
         this.backwards = backwards;
+    }
+
+    @Override
+    public SequencedCollection<V> reversed() {
+        return new ChainValues<>(map, !backwards);
     }
 
     @Override

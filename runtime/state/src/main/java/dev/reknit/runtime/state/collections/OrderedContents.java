@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> keys, or elements of a set
  */
 abstract class OrderedContents<K> extends SpliceSource {
-    private Marked collection;
+    private final Marked collection;
 
     /** Whether a key's hash code or order may change. */
     private boolean unstable;
@@ -73,13 +73,6 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** The read barrier, for the iterators and views of the collection. */
     final void beforeRead() {
         ScopeSlot.beforeRead(collection);
-    }
-
-    /**
-     * Transfers these contents to another collection. No other code may have obtained a reference to the previous one.
-     */
-    final void transferTo(Marked now) {
-        collection = now;
     }
 
     /**

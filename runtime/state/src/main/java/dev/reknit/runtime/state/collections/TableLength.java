@@ -2,8 +2,6 @@ package dev.reknit.runtime.state.collections;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -41,12 +39,6 @@ public final class TableLength {
     private static final int DEFAULT_LENGTH = 16;
     private static final int MAX_LENGTH = 1 << 30;
 
-    /**
-     * Whether the copy constructor allocates the smallest sufficient table, as it does since Java 19 and in later
-     * updates of earlier versions.
-     */
-    private static final boolean SMALLEST_TABLE = copiesToSmallestTable();
-
     private TableLength() {}
 
     // ---- following the resizing of the JDK
@@ -71,7 +63,7 @@ public final class TableLength {
             return length;
         }
         if (length <= 0) {
-            return initialLength(length, incoming, SMALLEST_TABLE);
+            return initialLength(length, incoming, /* smallestTable= */ true);
         }
         int longer = length;
         while (incoming > maxEntries(longer) && longer < MAX_LENGTH) {
@@ -89,25 +81,12 @@ public final class TableLength {
         return (int) least > -negatedRequest ? ceilingPowerOfTwo((int) least) : -negatedRequest;
     }
 
-    /** Returns whether the result of {@link #afterPutAll} differs between Java versions. */
+    /** Returns whether the result of {@link #afterPutAll} differs from that of Java 17, which may have written the store. */
     static boolean dependsOnVersion(int length, int incoming) {
         return length <= 0
                 && incoming > 0
                 && initialLength(length, incoming, /* smallestTable= */ true)
                         != initialLength(length, incoming, /* smallestTable= */ false);
-    }
-
-    /**
-     * Returns whether the JDK's copy constructor allocates the smallest sufficient table. The probe copies twelve keys,
-     * which fit a table of length 16; only in that table does the last key iterate second.
-     */
-    private static boolean copiesToSmallestTable() {
-        Map<Integer, Integer> map = new HashMap<>();
-        for (int key = 0; key < 11; key++) {
-            map.put(key, key);
-        }
-        map.put(DEFAULT_LENGTH, DEFAULT_LENGTH);
-        return List.copyOf(new HashMap<>(map).keySet()).get(1) == DEFAULT_LENGTH;
     }
 
     /** Returns whether a table holds this many entries without growing. */

@@ -113,12 +113,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return elements.trackReturned(super.get(index));
     }
 
-    /** Returns the first element. Overrides a method of the superclass since Java 21. */
+    @Override
     public E getFirst() {
         return get(indexIfNotEmpty(0));
     }
 
-    /** Returns the last element. Overrides a method of the superclass since Java 21. */
+    @Override
     public E getLast() {
         return get(indexIfNotEmpty(size() - 1));
     }
@@ -254,12 +254,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         reportWrite(log, index, /* removed= */ 0, /* added= */ 1);
     }
 
-    /** Adds an element at the front. Overrides a method of the superclass since Java 21. */
+    @Override
     public void addFirst(E element) {
         add(0, element);
     }
 
-    /** Adds an element at the end. Overrides a method of the superclass since Java 21. */
+    @Override
     public void addLast(E element) {
         add(element);
     }
@@ -291,12 +291,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         return index >= 0;
     }
 
-    /** Removes and returns the first element. Overrides a method of the superclass since Java 21. */
+    @Override
     public E removeFirst() {
         return remove(indexIfNotEmpty(0));
     }
 
-    /** Removes and returns the last element. Overrides a method of the superclass since Java 21. */
+    @Override
     public E removeLast() {
         return remove(indexIfNotEmpty(size() - 1));
     }

@@ -151,12 +151,12 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         return elements.trackReturned(super.get(index));
     }
 
-    /** Returns the first element. Overrides a method of the superclass since Java 21. */
+    @Override
     public E getFirst() {
         return iterator().next();
     }
 
-    /** Returns the last element. Overrides a method of the superclass since Java 21. */
+    @Override
     public E getLast() {
         while (true) {
             int size = size();

@@ -58,7 +58,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     /** As {@link HashSet#HashSet(Collection)}. */
     public TrackedHashSet(Collection<? extends E> from) {
-        this(Math.max((int) (from.size() / .75f) + 1, 16)); // The capacity that HashSet chooses in Java 17.
+        this(Math.max((int) (from.size() / .75f) + 1, 16)); // As in Java 17; pending commands rely on that order.
         for (E each : from) {
             entries.noteKey(each);
             super.add(each);

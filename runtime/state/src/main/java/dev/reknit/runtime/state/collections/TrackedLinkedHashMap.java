@@ -10,6 +10,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -20,13 +23,11 @@ import org.jspecify.annotations.Nullable;
  * A {@link LinkedHashMap}, in insertion or access order, that logs its changes, including those made through its views,
  * iterators and entries. It uses only the type of its superclass: the entries are in a {@link LinkedHashTable}.
  *
- * <p>Extended by {@code SequencedLinkedHashMap} only.
- *
  * @param <K> keys
  * @param <V> values
  * @hidden Linkage for woven code; not part of the API.
  */
-public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements TrackedCollection, Marked {
+public final class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
@@ -69,17 +70,9 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     }
 
     /** Creates a map with the same entries, in order of insertion. */
-    @SuppressWarnings("this-escape")
     public TrackedLinkedHashMap(Map<? extends K, ? extends V> map) {
         this();
         putAll(map);
-    }
-
-    /** Creates a map that takes over the contents of an unpublished one. */
-    TrackedLinkedHashMap(TrackedLinkedHashMap<K, V> from, LinkedHashTable<K, V> chain) {
-        this.chain = chain;
-        this.byAccess = from.byAccess;
-        chain.transferTo(this);
     }
 
     private TrackedLinkedHashMap(HashMap<K, Link<K, V>> table, boolean byAccess) {
@@ -291,14 +284,14 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         return chain.trackReturned(value);
     }
 
-    // ---- methods of SequencedMap, which Java 17 does not have
+    // ---- methods of SequencedMap
 
-    /** Puts an entry, and moves it to the front. */
+    @Override
     public @Nullable V putFirst(K key, V value) {
         return putBefore(key, value, chain.first());
     }
 
-    /** Puts an entry, and moves it to the end. */
+    @Override
     public @Nullable V putLast(K key, V value) {
         return putBefore(key, value, /* successor= */ null);
     }
@@ -315,22 +308,22 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         return chain.trackReturned(old);
     }
 
-    /** A copy of the first entry; null if there is none. */
+    @Override
     public Map.@Nullable Entry<K, V> firstEntry() {
         return copy(chain.first());
     }
 
-    /** A copy of the last entry; null if there is none. */
+    @Override
     public Map.@Nullable Entry<K, V> lastEntry() {
         return copy(chain.last());
     }
 
-    /** Removes the first entry and returns a copy of it; returns null if the map is empty. */
+    @Override
     public Map.@Nullable Entry<K, V> pollFirstEntry() {
         return poll(chain.first());
     }
 
-    /** Removes the last entry and returns a copy of it; returns null if the map is empty. */
+    @Override
     public Map.@Nullable Entry<K, V> pollLastEntry() {
         return poll(chain.last());
     }
@@ -355,30 +348,50 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     }
 
     @Override
-    public final long reknit$mark() {
+    public long reknit$mark() {
         return mark;
     }
 
     @Override
-    public final void reknit$mark(long now) {
+    public void reknit$mark(long now) {
         mark = now;
     }
 
     // ---- views and copies
 
     @Override
-    public Set<K> keySet() {
+    public SequencedMap<K, V> reversed() {
+        return new ReversedMap<>(this);
+    }
+
+    @Override
+    public SequencedSet<K> sequencedKeySet() {
         return new ChainKeys<>(chain, /* backwards= */ false);
     }
 
     @Override
-    public Collection<V> values() {
+    public SequencedCollection<V> sequencedValues() {
         return new ChainValues<>(this, /* backwards= */ false);
     }
 
     @Override
-    public Set<Map.Entry<K, V>> entrySet() {
+    public SequencedSet<Map.Entry<K, V>> sequencedEntrySet() {
         return new ChainEntries<>(chain, /* backwards= */ false);
+    }
+
+    @Override
+    public Set<K> keySet() {
+        return sequencedKeySet();
+    }
+
+    @Override
+    public Collection<V> values() {
+        return sequencedValues();
+    }
+
+    @Override
+    public Set<Map.Entry<K, V>> entrySet() {
+        return sequencedEntrySet();
     }
 
     /** Returns a shallow copy of this map, which is also tracked. */
@@ -390,7 +403,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     }
 
     /** Serializes a plain {@link LinkedHashMap} instead. */
-    final Object writeReplace() {
+    private Object writeReplace() {
         if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }

@@ -5,23 +5,23 @@ import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.wrappers.WrappedObjects;
+import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.NoSuchElementException;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link LinkedHashSet} that logs its changes, including those made through its iterators. It uses only the type of
  * its superclass: the elements are the keys of a {@link LinkedHashTable}.
  *
- * <p>Extended by {@code SequencedLinkedHashSet} only.
- *
  * @param <E> elements
  * @hidden Linkage for woven code; not part of the API.
  */
-public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements TrackedCollection, Marked {
+public final class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
@@ -53,16 +53,9 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
     }
 
     /** Creates a set of the same elements, in the order of their iteration. */
-    @SuppressWarnings("this-escape")
     public TrackedLinkedHashSet(Collection<? extends E> elements) {
-        this(new HashMap<>(Math.max(2 * elements.size(), 11))); // As LinkedHashSet does in Java 17.
+        this(new HashMap<>(Math.max(2 * elements.size(), 11))); // The table does not determine the order.
         addAll(elements);
-    }
-
-    /** Creates a set that takes over the contents of an unpublished one. */
-    TrackedLinkedHashSet(LinkedHashTable<E, Boolean> chain) {
-        this.chain = chain;
-        chain.transferTo(this);
     }
 
     private TrackedLinkedHashSet(HashMap<E, Link<E, Boolean>> table) {
@@ -122,14 +115,19 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
         chain.clear();
     }
 
-    // ---- methods of SequencedSet, which Java 17 does not have
+    // ---- methods of SequencedSet
 
-    /** Adds an element, and moves it to the front. */
+    @Override
+    public SequencedSet<E> reversed() {
+        return new Reversed<>(this);
+    }
+
+    @Override
     public void addFirst(E element) {
         addBefore(element, chain.first());
     }
 
-    /** Adds an element, and moves it to the end. */
+    @Override
     public void addLast(E element) {
         addBefore(element, /* successor= */ null);
     }
@@ -143,38 +141,22 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
         }
     }
 
-    /**
-     * The first element.
-     *
-     * @throws NoSuchElementException if there is none
-     */
+    @Override
     public E getFirst() {
         return existing(chain.first()).getKey();
     }
 
-    /**
-     * The last element.
-     *
-     * @throws NoSuchElementException if there is none
-     */
+    @Override
     public E getLast() {
         return existing(chain.last()).getKey();
     }
 
-    /**
-     * Removes the first element.
-     *
-     * @throws NoSuchElementException if there is none
-     */
+    @Override
     public E removeFirst() {
         return removed(existing(chain.first()));
     }
 
-    /**
-     * Removes the last element.
-     *
-     * @throws NoSuchElementException if there is none
-     */
+    @Override
     public E removeLast() {
         return removed(existing(chain.last()));
     }
@@ -199,12 +181,12 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
     }
 
     @Override
-    public final long reknit$mark() {
+    public long reknit$mark() {
         return mark;
     }
 
     @Override
-    public final void reknit$mark(long now) {
+    public void reknit$mark(long now) {
         mark = now;
     }
 
@@ -217,12 +199,61 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
     }
 
     /** Serializes a plain {@link LinkedHashSet} instead. */
-    final Object writeReplace() {
+    private Object writeReplace() {
         if (WrappedObjects.isAsked()) { // Not a real serialization: the runtime is looking behind a JDK wrapper.
             return this;
         }
         LinkedHashSet<E> plain = new LinkedHashSet<>(Math.max(2 * size(), 11));
         chain.forEach(link -> plain.add(link.key));
         return plain;
+    }
+
+    /** A reverse-ordered view of the set. The inherited methods call the methods of this class. */
+    private static final class Reversed<E> extends AbstractSet<E> implements SequencedSet<E> {
+        private final TrackedLinkedHashSet<E> set;
+
+        Reversed(TrackedLinkedHashSet<E> set) {
+            this.set = set;
+        }
+
+        @Override
+        public SequencedSet<E> reversed() {
+            return set;
+        }
+
+        @Override
+        public Iterator<E> iterator() {
+            return set.chain.iterator(Link::getKey, /* backwards= */ true);
+        }
+
+        @Override
+        public int size() {
+            return set.size();
+        }
+
+        @Override
+        public boolean contains(Object element) {
+            return set.contains(element);
+        }
+
+        @Override
+        public boolean add(E element) {
+            return set.add(element);
+        }
+
+        @Override
+        public void addFirst(E element) {
+            set.addLast(element);
+        }
+
+        @Override
+        public void addLast(E element) {
+            set.addFirst(element);
+        }
+
+        @Override
+        public boolean remove(Object element) {
+            return set.remove(element);
+        }
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -189,31 +190,27 @@ final class OrderedMapSteps {
         return inner + " " + entry.setValue(value(chance)) + entry;
     }
 
-    private static Object sequenced(Map<Object, Object> map, Random chance) {
-        Class<?> type = map instanceof NavigableMap ? NavigableMap.class : LinkedHashMap.class;
+    private static Object sequenced(Map<Object, Object> any, Random chance) {
+        SequencedMap<Object, Object> map = (SequencedMap<Object, Object>) any;
         return switch (chance.nextInt(9)) {
-            case 0 -> Sequenced.call(map, type, "putFirst", key(chance), value(chance));
-            case 1 -> Sequenced.call(map, type, "putLast", key(chance), value(chance));
-            case 2 -> Sequenced.call(map, type, "firstEntry");
-            case 3 -> Sequenced.call(map, type, "lastEntry");
-            case 4 -> Sequenced.call(map, type, "pollFirstEntry");
-            case 5 -> Sequenced.call(map, type, "pollLastEntry");
-            case 6 -> inReversed(Sequenced.call(map, type, "reversed"), chance);
-            case 7 -> inSequence(Sequenced.call(map, type, "sequencedKeySet"), chance);
-            default -> inSequence(Sequenced.call(map, type, "sequencedValues"), chance);
+            case 0 -> map.putFirst(key(chance), value(chance));
+            case 1 -> map.putLast(key(chance), value(chance));
+            case 2 -> map.firstEntry();
+            case 3 -> map.lastEntry();
+            case 4 -> map.pollFirstEntry();
+            case 5 -> map.pollLastEntry();
+            case 6 -> inReversed(map.reversed(), chance);
+            case 7 -> inSequence(map.sequencedKeySet(), chance);
+            default -> inSequence(map.sequencedValues(), chance);
         };
     }
 
-    @SuppressWarnings("unchecked")
-    private static Object inReversed(Object reversed, Random chance) {
-        return reversed instanceof Map<?, ?> map ? step((Map<Object, Object>) map, chance) + " of " + map : reversed;
+    private static Object inReversed(Map<Object, Object> map, Random chance) {
+        return step(map, chance) + " of " + map;
     }
 
-    @SuppressWarnings("unchecked")
-    private static Object inSequence(Object sequence, Random chance) {
-        return sequence instanceof Collection<?> all
-                ? OrderedSetSteps.step((Collection<Object>) all, chance) + " of " + new ArrayList<>(all)
-                : sequence;
+    private static Object inSequence(Collection<Object> all, Random chance) {
+        return OrderedSetSteps.step(all, chance) + " of " + new ArrayList<>(all);
     }
 
     private static Object forEach(Map<Object, Object> map, Random chance) {

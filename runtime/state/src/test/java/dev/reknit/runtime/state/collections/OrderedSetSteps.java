@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
+import java.util.SequencedCollection;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -81,18 +82,7 @@ final class OrderedSetSteps {
             (set, chance) -> inView((NavigableSet<Object>) set.tailSet(key(chance)), chance),
             (set, chance) -> inView((NavigableSet<Object>) set.subSet(key(chance), key(chance)), chance));
 
-    /** The interface of reversible collections, which Java 17 lacks. */
-    private static final Class<?> SEQUENCED = sequenced();
-
     private OrderedSetSteps() {}
-
-    private static Class<?> sequenced() {
-        try {
-            return Class.forName("java.util.SequencedCollection");
-        } catch (ClassNotFoundException old) {
-            return Object.class;
-        }
-    }
 
     static Object step(Collection<Object> set, Random chance) {
         return set instanceof NavigableSet<Object> sorted && chance.nextBoolean()
@@ -104,22 +94,27 @@ final class OrderedSetSteps {
         return step(view, chance) + " of " + new ArrayList<>(view);
     }
 
-    @SuppressWarnings("unchecked")
-    private static Object sequenced(Collection<Object> set, Random chance) {
-        if (!SEQUENCED.isInstance(set)) {
+    private static Object sequenced(Collection<Object> any, Random chance) {
+        if (!(any instanceof SequencedCollection<Object> set)) {
             return "unordered";
         }
         return switch (chance.nextInt(7)) {
-            case 0 -> Sequenced.call(set, SEQUENCED, "addFirst", key(chance));
-            case 1 -> Sequenced.call(set, SEQUENCED, "addLast", key(chance));
-            case 2 -> Sequenced.call(set, SEQUENCED, "getFirst");
-            case 3 -> Sequenced.call(set, SEQUENCED, "getLast");
-            case 4 -> Sequenced.call(set, SEQUENCED, "removeFirst");
-            case 5 -> Sequenced.call(set, SEQUENCED, "removeLast");
-            default ->
-                Sequenced.call(set, SEQUENCED, "reversed") instanceof Collection<?> reversed
-                        ? step((Collection<Object>) reversed, chance) + " of " + new ArrayList<>(reversed)
-                        : "unknown";
+            case 0 -> {
+                set.addFirst(key(chance));
+                yield "added";
+            }
+            case 1 -> {
+                set.addLast(key(chance));
+                yield "added";
+            }
+            case 2 -> set.getFirst();
+            case 3 -> set.getLast();
+            case 4 -> set.removeFirst();
+            case 5 -> set.removeLast();
+            default -> {
+                Collection<Object> reversed = set.reversed();
+                yield step(reversed, chance) + " of " + new ArrayList<>(reversed);
+            }
         };
     }
 

@@ -2,7 +2,6 @@ package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.collections.Twin.Boom;
 import dev.reknit.runtime.state.collections.Twin.Step;
-import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -193,7 +192,7 @@ final class Steps {
                     return null;
                 },
                 (c, r) -> {
-                    Deque<Item> reversed = reversed(Deque.class, c);
+                    Deque<Item> reversed = c.reversed();
                     reversed.addFirst(Item.any(r));
                     return new Object[] {reversed.pollLast(), reversed.toArray(), reversed.removeIf(some(r))};
                 }));
@@ -257,7 +256,7 @@ final class Steps {
             steps.addAll(List.of(
                     (c, r) -> part(c, r, inner),
                     (c, r) -> part(c, r, inner),
-                    (c, r) -> any(inner, r).on(reversed(List.class, c), r)));
+                    (c, r) -> any(inner, r).on(c.reversed(), r)));
         }
         return steps;
     }
@@ -317,33 +316,25 @@ final class Steps {
         return null;
     }
 
-    // ---- methods of Java 21
-
-    /** The reversed view; before Java 21, the collection itself. */
-    @SuppressWarnings("unchecked")
-    private static <V> V reversed(Class<?> type, V of) {
-        Object view = invoke(type, "reversed", of);
-        return view == null ? of : (V) view;
-    }
+    // ---- methods of SequencedCollection
 
     private static Object sequenced(List<Item> c, Random r) {
-        String name = any(List.of("getFirst", "getLast", "removeFirst", "removeLast", "addFirst", "addLast"), r);
+        int step = r.nextInt(6);
         // A stale sublist throws here; an empty one of a CopyOnWriteArrayList would throw other exceptions below.
         c.size();
-        return name.startsWith("add") ? invoke(List.class, name, c, Item.any(r)) : invoke(List.class, name, c);
-    }
-
-    private static Object invoke(Class<?> type, String name, Object on, Object... arguments) {
-        Class<?>[] parameters = new Class<?>[arguments.length];
-        Arrays.fill(parameters, Object.class);
-        try {
-            return type.getMethod(name, parameters).invoke(on, arguments);
-        } catch (NoSuchMethodException older) {
-            return null;
-        } catch (InvocationTargetException failure) {
-            throw (RuntimeException) failure.getCause();
-        } catch (IllegalAccessException impossible) {
-            throw new AssertionError(impossible);
-        }
+        return switch (step) {
+            case 0 -> c.getFirst();
+            case 1 -> c.getLast();
+            case 2 -> c.removeFirst();
+            case 3 -> c.removeLast();
+            case 4 -> {
+                c.addFirst(Item.any(r));
+                yield "added";
+            }
+            default -> {
+                c.addLast(Item.any(r));
+                yield "added";
+            }
+        };
     }
 }

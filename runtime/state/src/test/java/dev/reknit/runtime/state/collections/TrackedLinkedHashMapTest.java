@@ -11,7 +11,7 @@ class TrackedLinkedHashMapTest {
     private static final class Twin implements OrderedPrograms.Kind<Map<Object, Object>> {
         @Override
         public Map<Object, Object> tracked(int variant) {
-            return Sequenced.map(variant % 2 == 0);
+            return new TrackedLinkedHashMap<>(4, 0.75f, variant % 2 == 0);
         }
 
         @Override

@@ -12,7 +12,7 @@ class TrackedLinkedHashSetTest {
     private static final class Twin implements OrderedPrograms.Kind<Set<Object>> {
         @Override
         public Set<Object> tracked(int variant) {
-            return Sequenced.set();
+            return new TrackedLinkedHashSet<>();
         }
 
         @Override
