@@ -6,7 +6,7 @@ import dev.reknit.cli.Reknit;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Backups;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.testkit.ReknitTest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -42,9 +42,9 @@ class PostgresBackupTest {
     @Test
     void store_isRestoredCompletelyOrByObject(@TempDir Path above, Environment environment) throws Exception {
         Path backups = above.resolve("backups");
-        try (PostgresServer server = new PostgresServer();
+        try (PostgresDatabase database = new PostgresDatabase();
                 Stores stores = Stores.of(environment)) {
-            String url = server.url();
+            String url = database.url();
             Map.of("type", "jdbc", "url", url, "backup.to", backups.toString())
                     .forEach((word, value) -> environment.configuration().set("reknit.store.default." + word, value));
             assertThat(deposit(5)).containsExactly(5L, 5L);

@@ -3,7 +3,7 @@ package dev.reknit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,19 +22,19 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("integration")
 class PostgresWorkflowsTest extends WorkflowsTest {
     @AutoClose
-    private static PostgresServer server;
+    private static PostgresDatabase database;
 
     private final Map<Boolean, String> schemas = new HashMap<>();
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer();
+        database = new PostgresDatabase();
     }
 
     @Override
     String[] store(boolean atomic) {
         return new String[] {
-            "rows.url=" + schemas.computeIfAbsent(atomic, unused -> server.newSchemaUrl()),
+            "rows.url=" + schemas.computeIfAbsent(atomic, unused -> database.newSchemaUrl()),
             "reknit.stores.default.type=jdbc",
             "reknit.stores.default.shared=on"
         };

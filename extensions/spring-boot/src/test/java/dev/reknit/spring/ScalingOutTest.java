@@ -10,7 +10,7 @@ import dev.reknit.Key;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import java.io.IOException;
@@ -35,7 +35,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 @Timeout(180)
 class ScalingOutTest {
     @AutoClose
-    private static PostgresServer server;
+    private static PostgresDatabase database;
 
     /** The pool that the service has for its own rows. */
     enum Pool {
@@ -89,13 +89,13 @@ class ScalingOutTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        database = new PostgresDatabase();
     }
 
     @ParameterizedTest
     @EnumSource
     void runThatAnAtomicCallStarts_commitsAndRollsBackWithIt(Pool pool) throws IOException {
-        String url = server.newSchemaUrl();
+        String url = database.newSchemaUrl();
         ApplicationContextRunner service = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(ReknitAutoConfiguration.class))
                 .withBean(Trips.class, Trips::new)

@@ -7,7 +7,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,11 +142,11 @@ class SharedStoreGuideTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void concurrentTransactions_deadlockOnlyInOppositeOrders() throws Exception {
-        try (PostgresServer server = new PostgresServer("fsync=off")) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             ApplicationContextRunner runner = new ApplicationContextRunner()
                     .withUserConfiguration(Application.class)
                     .withPropertyValues(
-                            "rows.url=" + server.newSchemaUrl(),
+                            "rows.url=" + database.newSchemaUrl(),
                             "reknit.stores.default.type=jdbc",
                             "reknit.stores.default.shared=on");
             runner.run(context -> {

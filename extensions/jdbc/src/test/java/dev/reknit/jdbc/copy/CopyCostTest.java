@@ -54,7 +54,7 @@ class CopyCostTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off", "autovacuum=off");
+        server = new PostgresServer("autovacuum=off");
     }
 
     @AfterAll

@@ -72,7 +72,7 @@ class CopyTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresServer();
     }
 
     @AfterAll

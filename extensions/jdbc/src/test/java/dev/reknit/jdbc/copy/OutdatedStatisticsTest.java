@@ -34,7 +34,7 @@ class OutdatedStatisticsTest {
 
     @Test
     void copies_readAFewRowsForEachObject() throws Exception {
-        try (PostgresServer server = new PostgresServer("fsync=off", "autovacuum=off")) {
+        try (PostgresServer server = new PostgresServer("autovacuum=off")) {
             String url = server.newSchemaUrl();
             JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url));
             sql.execute(Files.readString(Path.of("src/main/resources/dev/reknit/jdbc/schema-postgresql.sql")));

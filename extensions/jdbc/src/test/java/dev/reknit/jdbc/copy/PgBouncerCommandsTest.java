@@ -38,7 +38,7 @@ class PgBouncerCommandsTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresServer();
         create("ann");
     }
 

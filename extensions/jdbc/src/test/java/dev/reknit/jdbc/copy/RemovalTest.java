@@ -46,7 +46,7 @@ class RemovalTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresServer();
     }
 
     @AfterAll

@@ -38,7 +38,7 @@ class SharedVerifyTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off", "autovacuum=off");
+        server = new PostgresServer("autovacuum=off");
     }
 
     @AfterAll

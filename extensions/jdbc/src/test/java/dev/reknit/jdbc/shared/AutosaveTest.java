@@ -12,7 +12,7 @@ import dev.reknit.jdbc.connection.OpenTransaction;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlTexts;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -38,14 +38,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Tag("integration")
 class AutosaveTest {
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final String url = server.newSchemaUrl();
     private final HikariDataSource pool = new HikariDataSource();
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @AfterAll

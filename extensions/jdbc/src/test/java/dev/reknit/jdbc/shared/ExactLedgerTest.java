@@ -70,7 +70,7 @@ class ExactLedgerTest {
     @ParameterizedTest
     @MethodSource("cases")
     void eachRequestThatReturned_isStoredOnce(Kind everyOther) throws Exception {
-        try (PostgresServer server = new PostgresServer("fsync=off")) {
+        try (PostgresServer server = new PostgresServer()) {
             String url = server.newSchemaUrl();
             DataSource database = new DriverManagerDataSource(url);
             try (SharedNode node = new SharedNode(database)) {

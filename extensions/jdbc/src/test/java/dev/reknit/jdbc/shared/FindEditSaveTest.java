@@ -12,7 +12,7 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +38,7 @@ class FindEditSaveTest {
     private static final Class<?> ASSORTMENT = WovenClasses.load("StoredAssortment");
     private static final int SAVES = Boolean.getBoolean("reknit.slow") ? 10_000 : 400;
     private static final int THREADS = 8;
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final HikariDataSource database = newDatabase();
     private final SharedNode one = new SharedNode(database).pause();
@@ -70,7 +70,7 @@ class FindEditSaveTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @AfterAll

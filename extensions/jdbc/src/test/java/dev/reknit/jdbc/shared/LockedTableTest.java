@@ -71,7 +71,7 @@ class LockedTableTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off", "max_connections=200");
+        server = new PostgresServer("max_connections=200");
     }
 
     @AfterAll

@@ -6,7 +6,7 @@ import dev.reknit.jdbc.Dispatch;
 import dev.reknit.jdbc.Dispatch.Order;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +24,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @Tag("integration")
 class LostChangeReportTest {
     private static final Class<?> ORDERS = WovenClasses.load("DatedOrders");
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final DataSource database = new DriverManagerDataSource(server.newSchemaUrl());
     private final SharedNode one = new SharedNode(database);
@@ -35,7 +35,7 @@ class LostChangeReportTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @AfterAll

@@ -10,7 +10,7 @@ import dev.reknit.jdbc.DataSources;
 import dev.reknit.jdbc.Program;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,11 +35,11 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("integration")
 class PostgresSharedTest {
     private static final List<HikariDataSource> POOLS = new ArrayList<>();
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer();
+        server = new PostgresDatabase();
     }
 
     @AfterAll

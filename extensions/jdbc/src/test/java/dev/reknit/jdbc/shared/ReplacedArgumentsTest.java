@@ -13,7 +13,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.Wallet;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -40,7 +40,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @Tag("integration")
 class ReplacedArgumentsTest {
     private static final Class<?> NOTEBOOK = WovenClasses.load("PlainNotebook");
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final DataSource database = new DriverManagerDataSource(server.newSchemaUrl());
     private final SharedNode one = new SharedNode(database);
@@ -50,7 +50,7 @@ class ReplacedArgumentsTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @AfterAll

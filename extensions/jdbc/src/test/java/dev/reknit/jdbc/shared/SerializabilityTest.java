@@ -16,7 +16,7 @@ import dev.reknit.jdbc.shared.Registers.Bags;
 import dev.reknit.jdbc.shared.Registers.Part;
 import dev.reknit.jdbc.shared.Registers.Value;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +66,7 @@ class SerializabilityTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void callsOfTwoInstances_areSerializable() throws Exception {
-        try (PostgresServer server = new PostgresServer();
+        try (PostgresDatabase server = new PostgresDatabase();
                 HikariDataSource pool = new HikariDataSource()) {
             pool.setJdbcUrl(server.newSchemaUrl());
             pool.setMinimumIdle(0);

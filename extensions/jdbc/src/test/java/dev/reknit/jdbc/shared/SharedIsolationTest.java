@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.Program;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -31,18 +31,18 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("integration")
 class SharedIsolationTest {
     private static final String ROW = "insert into ledger values (1)";
-    private static PostgresServer server;
+    private static PostgresDatabase database;
 
     private final HikariDataSource pool = new HikariDataSource();
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer();
+        database = new PostgresDatabase();
     }
 
     @AfterAll
     static void stopServer() {
-        server.close();
+        database.close();
     }
 
     @AfterEach
@@ -51,7 +51,7 @@ class SharedIsolationTest {
     }
 
     private void connect(String isolation) {
-        pool.setJdbcUrl(server.newSchemaUrl());
+        pool.setJdbcUrl(database.newSchemaUrl());
         pool.setMinimumIdle(0);
         pool.setTransactionIsolation(isolation);
         Program.createLedger(pool);

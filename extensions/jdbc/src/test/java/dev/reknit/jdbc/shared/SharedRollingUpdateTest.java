@@ -11,6 +11,7 @@ import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.RecoveryEvent;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -48,7 +49,7 @@ class SharedRollingUpdateTest {
     void processOfTheLastRelease_worksBesideANewOne() throws Exception {
         assumeTrue(PostgresServer.isExpected());
         String classPath = LastRelease.classPath();
-        try (PostgresServer server = new PostgresServer("fsync=off")) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             String url = server.newSchemaUrl();
             Process old = ChildJvm.java()
                     .classPath(classPath)

@@ -16,7 +16,7 @@ import com.acme.Notebook.Tags;
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.WovenClasses;
 import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -53,7 +53,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class UnwovenElementsTest {
     private static final Class<?> NOTEBOOK = WovenClasses.load("PlainNotebook");
     private static final Note TEMPLATE = new Note(7, new Note(8, null));
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final DataSource database = new DriverManagerDataSource(server.newSchemaUrl());
     private final SharedNode one = new SharedNode(database);
@@ -63,7 +63,7 @@ class UnwovenElementsTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @AfterAll

@@ -3,7 +3,7 @@ package dev.reknit.jdbc.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.jdbc.LastRelease;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,9 +32,9 @@ class NewerRecordsTest {
     private static final List<String> KINDS = List.of("plain", "changed", "thrown", "begun", "replied");
 
     @AutoClose
-    private final PostgresServer server = new PostgresServer("fsync=off");
+    private final PostgresDatabase database = new PostgresDatabase();
 
-    private final VirtualTimeSchema schema = new VirtualTimeSchema(server);
+    private final VirtualTimeSchema schema = new VirtualTimeSchema(database);
     private final List<NodeProcess> nodes = new ArrayList<>();
 
     NewerRecordsTest() throws Exception {}

@@ -32,7 +32,7 @@ class PostgresBacklogTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresServer();
     }
 
     @Test

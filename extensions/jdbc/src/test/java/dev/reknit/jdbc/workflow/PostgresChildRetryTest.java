@@ -2,7 +2,7 @@ package dev.reknit.jdbc.workflow;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.runtime.Environment;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.ChildRetryCrashSuite;
 import dev.reknit.workflow.ChildRetrySuite;
 import org.junit.jupiter.api.AfterAll;
@@ -17,13 +17,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Tag("integration")
 class PostgresChildRetryTest {
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final HikariDataSource pool = new HikariDataSource();
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @AfterAll

@@ -1,7 +1,7 @@
 package dev.reknit.jdbc.workflow;
 
 import dev.reknit.jdbc.LastRelease;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.CollectorKillSuite;
 import dev.reknit.workflow.CollectorNode;
 import java.io.File;
@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class PostgresCollectorKillTest extends CollectorKillSuite {
     @AutoClose
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final VirtualTimeSchema schema = new VirtualTimeSchema(server);
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @Override

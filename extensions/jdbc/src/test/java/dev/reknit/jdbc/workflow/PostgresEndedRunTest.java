@@ -3,7 +3,7 @@ package dev.reknit.jdbc.workflow;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.runtime.Environment;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.EndedRunSuite;
 import dev.reknit.workflow.KeySuite;
 import dev.reknit.workflow.ReplySuite;
@@ -19,14 +19,14 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @Tag("integration")
 class PostgresEndedRunTest {
     @AutoClose
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     @AutoClose
     private final HikariDataSource pool = new HikariDataSource();
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     /** The store keeps one connection, so the application has only one. */

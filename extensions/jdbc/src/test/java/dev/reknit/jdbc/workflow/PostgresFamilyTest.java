@@ -4,7 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.SystemTime;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.ArgumentSuite;
 import dev.reknit.workflow.ChildRunSuite;
 import dev.reknit.workflow.ConcurrentSendersSuite;
@@ -23,13 +23,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Tag("integration")
 class PostgresFamilyTest {
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final HikariDataSource pool = new HikariDataSource();
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @AfterAll

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.runtime.Environment;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.KillSuite;
 import dev.reknit.workflow.NodeProcess;
 import dev.reknit.workflow.WorkflowNode;
@@ -25,13 +25,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Tag("integration")
 class PostgresKillTest extends KillSuite {
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final VirtualTimeSchema schema = new VirtualTimeSchema(server);
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer();
+        server = new PostgresDatabase();
     }
 
     @AfterAll

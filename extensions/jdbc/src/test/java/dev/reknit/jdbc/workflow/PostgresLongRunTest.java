@@ -3,7 +3,7 @@ package dev.reknit.jdbc.workflow;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.runtime.Environment;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.ExpirySuite;
 import dev.reknit.workflow.LongInboxSuite;
 import dev.reknit.workflow.ResumptionLimitSuite;
@@ -19,13 +19,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Tag("integration")
 class PostgresLongRunTest {
-    private static PostgresServer server;
+    private static PostgresDatabase server;
 
     private final HikariDataSource pool = new HikariDataSource();
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresDatabase();
     }
 
     @AfterAll

@@ -60,7 +60,7 @@ class PostgresRepairTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresServer();
     }
 
     @BeforeEach

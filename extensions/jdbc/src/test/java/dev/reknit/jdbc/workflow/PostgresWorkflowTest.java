@@ -82,7 +82,7 @@ class PostgresWorkflowTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresServer();
     }
 
     @AfterAll

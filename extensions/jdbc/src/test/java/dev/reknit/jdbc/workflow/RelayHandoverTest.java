@@ -8,7 +8,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
@@ -42,18 +42,18 @@ import org.junit.jupiter.api.io.TempDir;
 class RelayHandoverTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    private static PostgresServer server;
+    private static PostgresDatabase database;
 
-    private final String url = server.newSchemaUrl();
+    private final String url = database.newSchemaUrl();
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        database = new PostgresDatabase();
     }
 
     @AfterAll
     static void stopServer() {
-        server.close();
+        database.close();
     }
 
     /** The new application, which executes nothing until it is resumed. */

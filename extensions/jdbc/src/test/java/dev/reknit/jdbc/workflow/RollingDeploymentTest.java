@@ -7,7 +7,7 @@ import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.Instance;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.runtime.Environment;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.DeployedNode;
 import dev.reknit.workflow.DeployedNode.Code;
 import dev.reknit.workflow.NodeProcess;
@@ -73,8 +73,8 @@ class RollingDeploymentTest {
     /** The manual's rule. No run is ever blocked, and no instance outlives its turn. */
     @Test
     void patchAndItsRollbackUnderLoad_blockNoRun() throws Exception {
-        try (PostgresServer server = new PostgresServer("fsync=off")) {
-            schema = new VirtualTimeSchema(server);
+        try (PostgresDatabase database = new PostgresDatabase()) {
+            schema = new VirtualTimeSchema(database);
             schema.sql.execute("create table effect (key varchar, step varchar)");
             for (int i = 0; i < 3; i++) {
                 launch(Code.OLD).await("ready", 1);
@@ -103,8 +103,8 @@ class RollingDeploymentTest {
 
     @Test
     void deploymentAndRollbackUnderLoad_endAllRuns() throws Exception {
-        try (PostgresServer server = new PostgresServer("fsync=off")) {
-            schema = new VirtualTimeSchema(server);
+        try (PostgresDatabase database = new PostgresDatabase()) {
+            schema = new VirtualTimeSchema(database);
             schema.sql.execute("create table effect (key varchar, step varchar)");
             for (int i = 0; i < 3; i++) {
                 launch(Code.OLD).await("ready", 1);

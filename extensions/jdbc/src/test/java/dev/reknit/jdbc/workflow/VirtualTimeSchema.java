@@ -1,6 +1,6 @@
 package dev.reknit.jdbc.workflow;
 
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.time.Duration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -10,7 +10,7 @@ final class VirtualTimeSchema {
     final String url;
     final JdbcTemplate sql;
 
-    VirtualTimeSchema(PostgresServer server) {
+    VirtualTimeSchema(PostgresDatabase server) {
         url = server.newSchemaUrl() + ",pg_catalog"; // The schema's functions hide those of the catalog.
         sql = new JdbcTemplate(new DriverManagerDataSource(url));
         sql.execute("create table clock as select interval '0' as ahead");

@@ -41,7 +41,7 @@ class WorkflowProcessesTest {
 
     @BeforeEach
     void startServer() throws Exception {
-        server = new PostgresServer("fsync=off");
+        server = new PostgresServer();
         url = server.newSchemaUrl();
         sql = new JdbcTemplate(new DriverManagerDataSource(url));
         sql.execute("create table effect (key varchar, step int)");

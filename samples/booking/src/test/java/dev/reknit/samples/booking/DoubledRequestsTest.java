@@ -2,7 +2,7 @@ package dev.reknit.samples.booking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -61,7 +61,7 @@ class DoubledRequestsTest {
     @TempDir
     Path folder;
 
-    private PostgresServer database;
+    private PostgresDatabase database;
     private int instances;
     private Map<String, String> variables = Map.of();
 
@@ -76,7 +76,7 @@ class DoubledRequestsTest {
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void twoInstancesWithASharedStore_sellAndChargeOnce() throws Exception {
-        database = new PostgresServer();
+        database = new PostgresDatabase();
         instances = 2;
         variables = Map.of("SPRING_PROFILES_ACTIVE", "shared", "DB", database.url());
         bookBesideFaults();

@@ -2,7 +2,7 @@ package dev.reknit.samples.booking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class TutorialTest {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void everyCommand_printsWhatThePageShows(@TempDir Path folder) throws Exception {
-        try (PostgresServer database = new PostgresServer();
+        try (PostgresDatabase database = new PostgresDatabase();
                 Terminal terminal = new Terminal(folder)) {
             String text = page.replace("jdbc:postgresql://localhost/booking?user=booking", database.url());
             assertThat(terminal.follow(text)).isGreaterThan(40);

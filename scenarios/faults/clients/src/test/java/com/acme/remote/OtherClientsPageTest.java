@@ -14,7 +14,7 @@ import dev.reknit.Verdict;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.classify.SqlFailures;
 import dev.reknit.runtime.event.Event;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import java.io.BufferedReader;
@@ -106,14 +106,14 @@ class OtherClientsPageTest {
     @CsvSource({"refused,2,3", "lost,0,1", "-LOADING the data set,2,3", "-WRONGTYPE of the key,0,0"})
     void increment_isRetriedOnlyIfItWasNotExecuted(String reply, int retries, long failures, RecordedEvents events)
             throws IOException {
-        ServerSocket server = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+        ServerSocket database = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
         if (reply.equals("refused")) {
-            server.close();
+            database.close();
         } else {
-            var unused = Eventually.call(() -> serve(server, reply));
+            var unused = Eventually.call(() -> serve(database, reply));
         }
-        try (server;
-                RedisClient redis = RedisClient.create("127.0.0.1", server.getLocalPort())) {
+        try (database;
+                RedisClient redis = RedisClient.create("127.0.0.1", database.getLocalPort())) {
             assertThatThrownBy(() -> new Visits(redis).count("home"))
                     .isInstanceOf(reply.startsWith("-") ? JedisDataException.class : JedisConnectionException.class);
         }
@@ -122,9 +122,9 @@ class OtherClientsPageTest {
     }
 
     /** Plays a Redis server that knows only INCR, until its socket is closed. */
-    private static Void serve(ServerSocket server, String reply) throws IOException {
+    private static Void serve(ServerSocket database, String reply) throws IOException {
         while (true) {
-            try (Socket socket = server.accept()) {
+            try (Socket socket = database.accept()) {
                 BufferedReader in =
                         new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
                 for (String header = in.readLine(); header != null; header = in.readLine()) {
@@ -144,11 +144,11 @@ class OtherClientsPageTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void insertThatTimesOutBehindALock_isNotRetried_andStillCommits(RecordedEvents events) throws Exception {
-        try (PostgresServer server = new PostgresServer("fsync=off");
-                Connection other = server.connect();
+        try (PostgresDatabase database = new PostgresDatabase();
+                Connection other = database.connect();
                 Statement statement = other.createStatement()) {
             statement.execute("create table orders (item text)");
-            Orders orders = new Orders(server.url(), 3);
+            Orders orders = new Orders(database.url(), 3);
             try (orders.pool) {
                 orders.place("tea");
                 int retries = events.of(Event.AttemptFailed.class).size();

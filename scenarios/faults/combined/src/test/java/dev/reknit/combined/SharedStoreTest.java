@@ -7,6 +7,7 @@ import dev.reknit.combined.Combination.Other;
 import dev.reknit.combined.Combination.Results;
 import dev.reknit.combined.Combination.State;
 import dev.reknit.combined.Combination.Timing;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,10 +49,10 @@ class SharedStoreTest {
                 .filter(each -> each.results() == Results.NONE || each.results() == Results.CLASSIFIED)
                 .toList();
 
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             List<Combination> sample = Matrix.sample(
                     all, each -> List.of(each.state(), each.standIn().hasAlternates()));
-            Matrix.check("shared", sample, new Shared(server.url()), folder);
+            Matrix.check("shared", sample, new Shared(database.url()), folder);
         }
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Reknit;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.sites.woven.Greeter;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.workflow.Workflows;
@@ -27,8 +27,8 @@ class LauncherRunsTest {
             throws Exception {
         String key = "k1=" + Base64.getEncoder().encodeToString(new byte[32]);
         Path keys = Files.writeString(Files.createTempFile(folder, "keys", ""), key);
-        try (PostgresServer server = new PostgresServer()) {
-            String url = server.url();
+        try (PostgresDatabase database = new PostgresDatabase()) {
+            String url = database.url();
             Map.of("type", "jdbc", "shared", "on", "url", url, "encryption", "file:" + keys)
                     .forEach((name, value) -> environment.configuration().set("reknit.store.default." + name, value));
             Greeter greeter = new Greeter();

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.SharedFiles;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.sites.woven.Ledger;
 import dev.reknit.sites.woven.Mailer;
 import java.io.IOException;
@@ -402,9 +402,9 @@ class TakeoverTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void storeInADatabase_isTakenOverByAnother() throws Exception {
-        try (PostgresServer server = new PostgresServer()) {
-            String second = server.newSchemaUrl();
-            book("one", "type=jdbc", "url=" + server.newSchemaUrl(), "ship.maxLoss=0s");
+        try (PostgresDatabase database = new PostgresDatabase()) {
+            String second = database.newSchemaUrl();
+            book("one", "type=jdbc", "url=" + database.newSchemaUrl(), "ship.maxLoss=0s");
             Launcher.in(at("site")).run(0, "takeover", ".", "--to", second);
             book("two", "type=jdbc", "url=" + second);
             assertThatThrownBy(() -> book("no", "type=jdbc", "url=" + second, "shared=on", "name=shared"))

@@ -17,6 +17,7 @@ import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.LogSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.stops.Traffic.Kind;
 import dev.reknit.workflow.Workflows;
@@ -182,12 +183,15 @@ class AdministrationTest {
     @ValueSource(booleans = {false, true})
     void databaseWithWorkflows_agreesWithTheLedger(boolean isShared) throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        try (PostgresServer server = new PostgresServer();
+        try (PostgresDatabase database = new PostgresDatabase();
                 HikariDataSource pool = new HikariDataSource();
                 Application application = new Application(
-                        "type=jdbc", "url=" + server.url(), Traffic.SMALL_CACHE, isShared ? "shared=on" : backups())) {
+                        "type=jdbc",
+                        "url=" + database.url(),
+                        Traffic.SMALL_CACHE,
+                        isShared ? "shared=on" : backups())) {
             if (isShared) {
-                pool.setJdbcUrl(server.url());
+                pool.setJdbcUrl(database.url());
                 var unused = AtomicDataSource.of(pool); // Commits the atomic steps.
 
                 administer(
@@ -197,7 +201,7 @@ class AdministrationTest {
             } else {
                 administerUnshared(/* hasWorkflows= */ true);
             }
-            Application.verify(server.url());
+            Application.verify(database.url());
             traffic.assertStored();
         }
     }

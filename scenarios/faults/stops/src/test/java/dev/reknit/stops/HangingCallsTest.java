@@ -19,6 +19,7 @@ import dev.reknit.runtime.durable.RestorePoint;
 import dev.reknit.runtime.durable.RestorePoints;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.Workflows;
 import java.nio.file.Path;
@@ -73,16 +74,16 @@ class HangingCallsTest {
     @SlowExcept({2, 4})
     void database_servesTheOtherObjects(boolean isShared, int calls) throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        try (PostgresServer server = new PostgresServer();
+        try (PostgresDatabase database = new PostgresDatabase();
                 HikariDataSource pool = new HikariDataSource();
                 Application application = new Application(
                         "type=jdbc",
-                        "url=" + server.url(),
+                        "url=" + database.url(),
                         Traffic.SMALL_CACHE,
                         LONG_TIMEOUT,
                         isShared ? "shared=on" : backups())) {
             if (isShared) {
-                pool.setJdbcUrl(server.url());
+                pool.setJdbcUrl(database.url());
                 var unused = AtomicDataSource.of(pool); // Commits the atomic steps.
             }
             besideHangingCalls(calls, () -> {
@@ -91,7 +92,7 @@ class HangingCallsTest {
                     maintainUnshared();
                 }
             });
-            Application.verify(server.url());
+            Application.verify(database.url());
         }
     }
 
@@ -184,9 +185,9 @@ class HangingCallsTest {
     @ValueSource(booleans = {false, true})
     void stop_savesTheOthers_andRejectsTheHangingCalls(boolean isShared) throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        try (PostgresServer server = new PostgresServer();
+        try (PostgresDatabase database = new PostgresDatabase();
                 Application application = new Application(
-                        "type=jdbc", "url=" + server.url(), LONG_TIMEOUT, "shared=" + (isShared ? "on" : "off"))) {
+                        "type=jdbc", "url=" + database.url(), LONG_TIMEOUT, "shared=" + (isShared ? "on" : "off"))) {
             List<CompletableFuture<Void>> calls = new ArrayList<>();
             try (HangingCalls hanging = new HangingCalls()) {
                 for (int i = 0; i < 10; i++) {

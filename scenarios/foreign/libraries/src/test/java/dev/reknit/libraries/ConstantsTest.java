@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,12 +105,12 @@ class ConstantsTest {
         assumeTrue(PostgresServer.isExpected());
         Models.addJdbc(folder);
         Files.delete(folder.resolve("classes/module-info.class"));
-        try (PostgresServer server = new PostgresServer("fsync=off")) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             Files.write(
                     folder.resolve("reknit.properties"),
                     List.of(
                             "reknit.store.default.type = jdbc",
-                            "reknit.store.default.url = " + server.url(),
+                            "reknit.store.default.url = " + database.url(),
                             "reknit.store.default.shared = exact"));
             editedConstants_leaveTheStoredData();
         }

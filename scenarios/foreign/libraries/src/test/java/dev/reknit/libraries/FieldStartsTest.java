@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,8 +64,8 @@ class FieldStartsTest {
     @SlowExcept(1)
     void storeInPostgres_isWholeOrRejected(String name, String shared) throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        try (PostgresServer server = new PostgresServer("fsync=off")) {
-            StartsTest.restore("a7a41f09-fields-database", server, folder, name, shared);
+        try (PostgresDatabase database = new PostgresDatabase()) {
+            StartsTest.restore("a7a41f09-fields-database", database, folder, name, shared);
 
             upgrade(Way.BUILD, /* isInDatabase= */ true);
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -80,10 +81,10 @@ class StartsTest {
     @SlowExcept(1)
     void storeInPostgres_isWholeOrRejected(String name, String shared) throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        try (PostgresServer server = new PostgresServer("fsync=off");
-                Connection connection = server.connect();
+        try (PostgresDatabase database = new PostgresDatabase();
+                Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
-            restore("a7a41f09-starts-database", server, folder, name, shared);
+            restore("a7a41f09-starts-database", database, folder, name, shared);
 
             upgrade(Way.BUILD, /* isInDatabase= */ true);
 
@@ -95,9 +96,9 @@ class StartsTest {
     }
 
     /** Restores the dump of a database, and lets the programs in a folder use one of its stores. */
-    static void restore(String fixture, PostgresServer server, Path folder, String name, String shared)
+    static void restore(String fixture, PostgresDatabase database, Path folder, String name, String shared)
             throws IOException, SQLException {
-        try (Connection connection = server.connect();
+        try (Connection connection = database.connect();
                 Statement statement = connection.createStatement();
                 FileSystem dump = FileSystems.newFileSystem(Path.of("src/test/resources", fixture + ".zip"))) {
             statement.execute(Files.readString(dump.getPath("tables.sql")));
@@ -107,7 +108,7 @@ class StartsTest {
                 folder.resolve("reknit.properties"),
                 List.of(
                         "reknit.store.default.type = jdbc",
-                        "reknit.store.default.url = " + server.url(),
+                        "reknit.store.default.url = " + database.url(),
                         "reknit.store.default.name = " + name,
                         "reknit.store.default.shared = " + shared));
     }

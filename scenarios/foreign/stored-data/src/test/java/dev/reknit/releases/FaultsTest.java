@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.acme.released.Faults;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ class FaultsTest {
     void runsInASharedStore_catchTheRecordedExceptions(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared-faults", folder);
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
             Setup.execute(server, "update reknit_lease set expires = 1 where name like 'process %'");

@@ -9,6 +9,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.workflow.RunState;
@@ -57,7 +58,7 @@ class InvoicesTest {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void sharedStoreOfThisBuild_isReadAndContinued() throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             Setup.connect(folder, server);
             InvoicesFixture.write(folder, Setup.database(true));
             checkSharedStore(server);
@@ -76,7 +77,7 @@ class InvoicesTest {
     void sharedStore_isReadAndContinued(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared-invoices", folder);
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
             checkSharedStore(server);
@@ -111,7 +112,7 @@ class InvoicesTest {
         }
     }
 
-    private void checkSharedStore(PostgresServer server) throws Exception {
+    private void checkSharedStore(PostgresDatabase server) throws Exception {
         assertThat(patches(server))
                 .containsExactly(
                         "newer record RESULT fill",
@@ -130,7 +131,7 @@ class InvoicesTest {
         }
     }
 
-    private static List<String> patches(PostgresServer server) throws SQLException {
+    private static List<String> patches(PostgresDatabase server) throws SQLException {
         List<String> names = new ArrayList<>();
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement();

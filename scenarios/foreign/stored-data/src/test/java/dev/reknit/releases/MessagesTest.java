@@ -3,6 +3,7 @@ package dev.reknit.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class MessagesTest {
     void messagesInASharedStore_areReceived(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared-messages", folder);
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
             Setup.execute(server, "update reknit_lease set expires = 1 where expires > 0");

@@ -1,7 +1,7 @@
 package dev.reknit.releases;
 
 import com.acme.released.Console;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -92,14 +92,14 @@ final class Setup {
     }
 
     /** Points {@link Console#DATABASE} at a server, for applications in a folder. */
-    static void connect(Path folder, PostgresServer server) throws IOException {
+    static void connect(Path folder, PostgresDatabase server) throws IOException {
         int port = URI.create(server.url().substring("jdbc:".length())).getPort();
         Files.writeString(
                 folder.resolve(SERVICE_FILE),
                 "[fixture]\nhost=127.0.0.1\nport=" + port + "\ndbname=postgres\nuser=postgres\n");
     }
 
-    static void execute(PostgresServer server, String sql) throws SQLException {
+    static void execute(PostgresDatabase server, String sql) throws SQLException {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);

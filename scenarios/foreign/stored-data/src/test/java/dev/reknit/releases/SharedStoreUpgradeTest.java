@@ -3,6 +3,7 @@ package dev.reknit.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ class SharedStoreUpgradeTest {
     @Test
     void processesOfBothReleases_shareObjectsAndRuns() throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             Setup.connect(folder, server);
             try (Application old = start(System.getProperty("releasedClassPath"))) {
                 old.run("fill " + USERS + " tea", "rank shared z", "serve-batches", "batch");

@@ -3,6 +3,7 @@ package dev.reknit.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ class ShelvesTest {
     void sharedStore_isContinued(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared-shelves", folder);
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
             try (Application application = new Application(Release.THIS_BUILD, folder, Setup.database(true))) {

@@ -3,6 +3,7 @@ package dev.reknit.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ class StockroomTest {
     void sharedStore_isContinued(Release release, @TempDir Path folder) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared-stockroom", folder);
-        try (PostgresServer database = new PostgresServer()) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             Setup.connect(folder, database);
             Setup.execute(database, Files.readString(folder.resolve("tables.sql")));
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.launcher.SlowExcept;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -188,7 +189,7 @@ class StoredDataTest {
     void database_keepsStoresLocksDecisionsAndQuorum(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("database", folder);
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
             String written;
@@ -238,7 +239,7 @@ class StoredDataTest {
         assertThat(Long.parseLong(application.run("lock"))).isGreaterThan(Long.parseLong(last));
     }
 
-    private Application startAfterLeases(PostgresServer server, boolean shared) throws IOException, SQLException {
+    private Application startAfterLeases(PostgresDatabase server, boolean shared) throws IOException, SQLException {
         Setup.execute(server, "update reknit_lease set expires = 1 where expires > 0");
         return start(Setup.database(shared));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.launcher.SlowExcept;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ class UnfinishedRunsTest {
     void sharedStore_keepsItsObjectsAndCompletesItsRuns(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("shared", folder);
-        try (PostgresServer server = new PostgresServer()) {
+        try (PostgresDatabase server = new PostgresDatabase()) {
             Setup.connect(folder, server);
             Setup.execute(server, Files.readString(folder.resolve("tables.sql")));
             Setup.execute(server, "update reknit_lease set expires = 1 where expires > 0");

@@ -8,7 +8,7 @@ import dev.reknit.StateRecoveryException;
 import dev.reknit.cli.Reknit;
 import dev.reknit.runtime.store.KeyRing;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.testkit.SavedStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -469,7 +469,7 @@ class CheckTest {
     void database_isChecked_whetherSharedOrNot() throws Exception {
         deploy(CARTS);
         Path next = version(CARTS, 2).woven();
-        try (PostgresServer database = new PostgresServer("fsync=off")) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             reknit("copy", store, database.url() + "#own").is(0, "");
             reknit("copy", store, database.url(), "--shared").is(0, "");
 

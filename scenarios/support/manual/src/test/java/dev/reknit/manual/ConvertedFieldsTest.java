@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.StateRecoveryException;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.testkit.SavedStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -169,7 +169,7 @@ class ConvertedFieldsTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void rollingUpdate_convertsInBothDirections() throws Exception {
-        try (PostgresServer database = new PostgresServer("fsync=off")) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             Map<String, String> shared = Map.of("type", "jdbc", "url", database.url(), "shared", "on");
             try (RunningBuild old = new RunningBuild(first, shared);
                     RunningBuild next = new RunningBuild(second, shared)) {

@@ -2,7 +2,7 @@ package dev.reknit.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +29,7 @@ class DurableServiceTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void service_goesToThreeInstancesAndBack() throws Exception {
-        try (PostgresServer database = new PostgresServer("fsync=off");
+        try (PostgresDatabase database = new PostgresDatabase();
                 Terminal terminal = new Terminal(folder)) {
             terminal.follow(Page.of("state/durable-service.md").text());
             String guide = Page.of("state/scaling-out.md")

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.StateRecoveryException;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -143,7 +143,7 @@ class EditedDeclarationsTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void inASharedStore() throws Exception {
-        try (PostgresServer database = new PostgresServer("fsync=off")) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             upgrade(Map.of("type", "jdbc", "url", database.url(), "shared", "on"));
         }
     }

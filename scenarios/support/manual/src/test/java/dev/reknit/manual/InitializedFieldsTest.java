@@ -6,7 +6,7 @@ import dev.reknit.runtime.durable.check.RecoveryCheck;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreCopy;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.testkit.SavedStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -120,7 +120,7 @@ class InitializedFieldsTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void instancesThatOnlyRead_agree_whileTheFormerVersionAddsParts() throws Exception {
-        try (PostgresServer database = new PostgresServer("fsync=off")) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             Map<String, String> shared = Map.of("type", "jdbc", "url", database.url(), "shared", "on");
             try (RunningBuild old = new RunningBuild(first, shared);
                     RunningBuild one = new RunningBuild(second, shared);

@@ -6,7 +6,7 @@ import dev.reknit.runtime.durable.check.RecoveryCheck;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreCopy;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +66,7 @@ class InitializedReferencesTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void constructorArguments_reachTheNextInstanceOfASharedStore(@TempDir Path folder) throws Exception {
-        try (PostgresServer database = new PostgresServer("fsync=off")) {
+        try (PostgresDatabase database = new PostgresDatabase()) {
             Map<String, String> shared = Map.of("type", "jdbc", "url", database.url(), "shared", "on");
             try (RunningBuild old = new RunningBuild(RunningBuild.version(folder, ACCOUNT, 1), shared)) {
                 old.call("Account", "create");

@@ -233,7 +233,7 @@ class RealRecoveryTest {
                 static Books only;
                 static { if (System.getProperties().remove("duringCheck") instanceof Runnable task) task.run(); }
                 """), 1);
-        try (PostgresServer database = new PostgresServer("fsync=off");
+        try (PostgresServer database = new PostgresServer();
                 RunningBuild live = new RunningBuild(build, Map.of("type", "jdbc", "url", database.url()))) {
             live.call("Books", "create");
             FutureTask<Object> calls = new FutureTask<>(() -> {

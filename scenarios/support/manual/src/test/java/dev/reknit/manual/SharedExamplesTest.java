@@ -3,7 +3,7 @@ package dev.reknit.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,14 +28,14 @@ class SharedExamplesTest {
     private static final Pattern PROGRAM =
             Pattern.compile("(?ms)^```java\\n([^`]*?public class (\\w+)[^`]*?)^```\\s*^```text\\n(.*?)^```$");
 
-    private static PostgresServer database;
+    private static PostgresDatabase database;
 
     @TempDir
     Path folder;
 
     @BeforeAll
     static void startDatabase() throws Exception {
-        database = new PostgresServer("fsync=off");
+        database = new PostgresDatabase();
     }
 
     @AfterAll

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.acme.Stuck;
 import dev.reknit.cli.Reknit;
 import dev.reknit.launcher.SlowExcept;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,7 +51,7 @@ class BlockedRunsTest {
     private static final Pattern FIRST_COMMAND = Pattern.compile("reknit runs (\\d+) --store=default ([^;]*)");
 
     @AutoClose
-    private static PostgresServer server;
+    private static PostgresDatabase database;
 
     @TempDir
     Path folder;
@@ -68,8 +69,8 @@ class BlockedRunsTest {
             return;
         }
         assumeTrue(PostgresServer.isExpected());
-        server = server != null ? server : new PostgresServer("fsync=off");
-        shared = SharedStore.configure(server, folder, store.equals("encrypted"));
+        database = database != null ? database : new PostgresDatabase();
+        shared = SharedStore.configure(database, folder, store.equals("encrypted"));
     }
 
     private void start(String... arguments) throws IOException {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Stuck;
 import dev.reknit.cli.Reknit;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -74,7 +74,7 @@ class CopiedCommandsTest {
     private final Browser browser = new Browser();
 
     @AutoClose
-    private PostgresServer server;
+    private PostgresDatabase database;
 
     @AutoClose
     private Jvm application;
@@ -135,7 +135,7 @@ class CopiedCommandsTest {
     }
 
     private String withPassword(String command) {
-        if (server != null) {
+        if (database != null) {
             browser.shows("Replace *** by the database's password");
         }
         return command.replace("***", SharedStore.PASSWORD);
@@ -144,8 +144,8 @@ class CopiedCommandsTest {
     private void configure(String subject) throws Exception {
         Path settings = folder.resolve("reknit.properties");
         if (subject.equals("encrypted database")) {
-            server = new PostgresServer("fsync=off");
-            place = SharedStore.configure(server, folder, true).arguments();
+            database = new PostgresDatabase();
+            place = SharedStore.configure(database, folder, true).arguments();
             Files.writeString(settings, "reknit.store.default.lease = 10s", StandardOpenOption.APPEND);
         } else {
             Files.writeString(settings, "reknit.store.default.folder = my runs");

@@ -6,7 +6,7 @@ import com.acme.Checkout;
 import com.acme.Shop;
 import com.acme.Tickets;
 import dev.reknit.cli.Reknit;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -333,9 +333,9 @@ class PagesTest {
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void sharedRuns_areShownByTheirUrl() throws Exception {
-        try (PostgresServer server = new PostgresServer()) {
-            sharedRuns(SharedStore.configure(server, folder, false));
-            SharedStore encrypted = SharedStore.configure(server, folder, true);
+        try (PostgresDatabase database = new PostgresDatabase()) {
+            sharedRuns(SharedStore.configure(database, folder, false));
+            SharedStore encrypted = SharedStore.configure(database, folder, true);
             sharedRuns(encrypted);
             try (Jvm console = Jvm.console(folder, encrypted.url())) {
                 browser.driver.get(console.readLine());

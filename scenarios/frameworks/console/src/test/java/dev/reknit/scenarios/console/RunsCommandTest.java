@@ -7,7 +7,7 @@ import com.acme.Refunds;
 import dev.reknit.cli.Reknit;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -60,8 +60,8 @@ class RunsCommandTest {
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
     void sharedRuns_areOperatedByTheirUrl() throws Exception {
-        try (PostgresServer server = new PostgresServer()) {
-            SharedStore encrypted = SharedStore.configure(server, folder, true);
+        try (PostgresDatabase database = new PostgresDatabase()) {
+            SharedStore encrypted = SharedStore.configure(database, folder, true);
             operate(encrypted);
             assertThat(runs(0, encrypted.url(), "list")).contains("declined");
             assertThat(runs(0, encrypted.url(), "show Checkout.place declined")).contains("done");
@@ -76,7 +76,7 @@ class RunsCommandTest {
                     .contains("k1 does not fit");
             assertThat(runs(3, encrypted.url() + "-other", "pause")).contains("There is no store orders-other");
             if (Boolean.getBoolean("reknit.slow")) {
-                operate(SharedStore.configure(server, folder, false));
+                operate(SharedStore.configure(database, folder, false));
             }
         }
     }

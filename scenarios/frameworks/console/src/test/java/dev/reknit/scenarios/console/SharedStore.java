@@ -1,6 +1,6 @@
 package dev.reknit.scenarios.console;
 
-import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.samples.postgres.PostgresDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +12,8 @@ record SharedStore(String... arguments) {
     static final String PASSWORD = "not-for-display";
 
     /** Makes it the default store of applications that start in a folder. */
-    static SharedStore configure(PostgresServer server, Path folder, boolean encrypted) throws IOException {
-        String url = server.newSchemaUrl() + "&password=" + PASSWORD;
+    static SharedStore configure(PostgresDatabase database, Path folder, boolean encrypted) throws IOException {
+        String url = database.newSchemaUrl() + "&password=" + PASSWORD;
         Path keys = keyFile(folder, 1);
         Files.writeString(folder.resolve("reknit.properties"), """
                 reknit.store.default.type = jdbc

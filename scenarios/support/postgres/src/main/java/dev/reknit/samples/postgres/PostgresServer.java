@@ -4,20 +4,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * A PostgreSQL server with its own data folder and loopback port. It can be killed and restarted, and ends with the JVM
  * at the latest. It runs with {@code fsync=off} by default, because the writes of a killed process survive in the page
  * cache.
  */
-public final class PostgresServer implements AutoCloseable {
+public final class PostgresServer extends PostgresDatabase {
     private final Path programs;
     private final List<String> settings;
     private final ServerProcess process;
@@ -47,10 +45,12 @@ public final class PostgresServer implements AutoCloseable {
      */
     private PostgresServer(List<String> settings, String creates, String... arguments)
             throws IOException, InterruptedException {
-        this.settings = settings;
         programs = Installation.programs();
-        process = new ServerProcess("postgres");
-        port = process.port();
+        ServerProcess created = new ServerProcess("postgres");
+        super(created.port(), "postgres");
+        this.settings = settings;
+        process = created;
+        port = created.port();
         process.run(command(creates, arguments));
         start();
     }
@@ -167,30 +167,9 @@ public final class PostgresServer implements AutoCloseable {
         process.start(command("postgres", arguments.toArray(String[]::new)), url());
     }
 
-    /** Returns a new superuser connection. */
-    public Connection connect() throws SQLException {
-        return DriverManager.getConnection(url());
-    }
-
-    /** Returns the URL for the superuser, who needs no password. */
-    public String url() {
-        return url("postgres");
-    }
-
     /** Returns the URL for another user. */
     public String url(String user) {
-        return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=" + user;
-    }
-
-    /** Creates a schema, and returns its URL. */
-    public String newSchemaUrl() {
-        String name = "s" + UUID.randomUUID().toString().replace("-", "");
-        try (Connection connection = connect()) {
-            boolean unused = connection.createStatement().execute("create schema " + name);
-        } catch (SQLException e) {
-            throw new IllegalStateException("cannot create a schema in " + url(), e);
-        }
-        return url() + "&currentSchema=" + name;
+        return urlOf("postgres", user);
     }
 
     /** Kills all server processes at once, as if the machine had failed. */
