@@ -10,10 +10,10 @@ if not defined JAVA_HOME goto check
 set "REKNIT_JAVA=%JAVA_HOME:"=%\bin\java.exe"
 
 :check
-rem The answer looks like: openjdk full version "17.0.15+6"
+rem The answer looks like: openjdk full version "25.0.3+9"
 "%REKNIT_JAVA%" -fullversion >nul 2>&1
 if errorlevel 1 goto noJava
-"%REKNIT_JAVA%" -fullversion 2>&1 | findstr /r /c:"version .1[7-9]" /c:"version .[2-9][0-9]" >nul
+"%REKNIT_JAVA%" -fullversion 2>&1 | findstr /r /c:"version .2[5-9]" /c:"version .[3-9][0-9]" >nul
 if errorlevel 1 goto noJava
 
 "%REKNIT_JAVA%" --enable-native-access=ALL-UNNAMED %JAVA_OPTS% -cp "%REKNIT_LIB%\*" dev.reknit.cli.Reknit %*
@@ -24,5 +24,5 @@ exit /b %ERRORLEVEL%
 exit /b 3
 
 :noJava
->&2 echo reknit: "%REKNIT_JAVA%" is missing or too old. Install Java 17 or newer, and set JAVA_HOME to its folder.
+>&2 echo reknit: "%REKNIT_JAVA%" is missing or too old. Install Java 25 or newer, and set JAVA_HOME to its folder.
 exit /b 3

@@ -73,6 +73,19 @@
                             </compileSourceRoots>
                         </configuration>
                     </execution>
+                    <execution>
+                        <id>java17</id>
+                        <phase>compile</phase>
+                        <goals>
+                            <goal>compile</goal>
+                        </goals>
+                        <configuration>
+                            <release>17</release>
+                            <compileSourceRoots>
+                                <compileSourceRoot>${project.basedir}/src/main/java17</compileSourceRoot>
+                            </compileSourceRoots>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>

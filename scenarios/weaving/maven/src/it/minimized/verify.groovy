@@ -27,7 +27,6 @@ def run = { String jar, List settings, String features ->
 for (jar in ['plain', 'services', 'relocated']) {
     def entries = new ZipFile(new File(target, "${jar}.jar")).withCloseable { it.entries().toList()*.name }
     assert !entries.any { it.endsWith('/cache/SSLSMSAWR.class') } : 'the jar is minimized'
-    assert entries.count { it =~ /SequencedLinkedHash(Map|Set).class/ } == 2 : 'Java 21 loads these by name'
 
     assert run(jar, primary, 'retry all cached pool guard rollback files durable') ==
             ['retry=3', 'all=3', 'cached=2', 'pool=2', 'guard=3', 'rollback=1', 'files=intact', 'durable=1']

@@ -16,8 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The agent weaves applications that have only the annotations on their class path. The method of {@code Flaky} fails
@@ -27,20 +25,15 @@ class AgentIT {
     @TempDir
     private Path folder;
 
-    private Program plain(Path javaHome) throws Exception {
-        return Program.java(javaHome)
+    private Program plain() throws Exception {
+        return Program.java()
                 .classPath(Jars.pack(folder.resolve("plain.jar"), Plain.class, Flaky.class), Jars.annotations(folder))
                 .option("-Xverify:all");
     }
 
-    private Program plain() throws Exception {
-        return plain(Path.of(System.getProperty("java.home")));
-    }
-
-    @ParameterizedTest
-    @MethodSource("dev.reknit.agent.Jdks#homes")
-    void annotationsOnly_retries(Path javaHome) throws Exception {
-        Result result = plain(javaHome).agent().main(Plain.class).run().ok();
+    @Test
+    void annotationsOnly_retries() throws Exception {
+        Result result = plain().agent().main(Plain.class).run().ok();
 
         assertThat(result.out()).isEqualTo("answer after 3\n");
         assertThat(result.errors()).doesNotContain("reknit");

@@ -14,8 +14,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The agent is attached to a running application. {@code Waiting} prints "ready" and waits for a line of input. It then
@@ -26,8 +24,8 @@ class AttachIT {
     @TempDir
     private Path folder;
 
-    private Program waiting(Path javaHome) throws Exception {
-        return Program.java(javaHome)
+    private Program waiting() throws Exception {
+        return Program.java()
                 .option("-Xverify:all")
                 .classPath(
                         Jars.pack(folder.resolve("waiting.jar"), Waiting.class, Flaky.class), Jars.annotations(folder))
@@ -42,10 +40,9 @@ class AttachIT {
                 .run();
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.reknit.agent.Jdks#homes")
-    void runningApplication_hasLoadedAndLaterClassesWoven(Path javaHome) throws Exception {
-        Running program = waiting(javaHome).start();
+    @Test
+    void runningApplication_hasLoadedAndLaterClassesWoven() throws Exception {
+        Running program = waiting().start();
         program.awaitLine("ready");
 
         Result attached = attach(program.pid()).ok();
@@ -62,9 +59,7 @@ class AttachIT {
 
     @Test
     void applicationThatHasLoadedTheAnnotations_isWoven() throws Exception {
-        Running program = waiting(Path.of(System.getProperty("java.home")))
-                .argument("look")
-                .start();
+        Running program = waiting().argument("look").start();
         program.awaitLine("ready");
 
         attach(program.pid()).ok();
@@ -101,7 +96,7 @@ class AttachIT {
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void attachedTwice_nothingChanges() throws Exception {
-        Running program = waiting(Path.of(System.getProperty("java.home"))).start();
+        Running program = waiting().start();
         program.awaitLine("ready");
 
         attach(program.pid()).ok();
@@ -142,9 +137,7 @@ class AttachIT {
 
     @Test
     void processThatForbidsAttaching_isReported() throws Exception {
-        Running program = waiting(Path.of(System.getProperty("java.home")))
-                .option("-XX:+DisableAttachMechanism")
-                .start();
+        Running program = waiting().option("-XX:+DisableAttachMechanism").start();
 
         Result result = attach(program.pid());
         program.type("go");

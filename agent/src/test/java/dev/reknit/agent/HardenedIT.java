@@ -19,13 +19,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restricted applications: no writable folder, no attach mechanism, class data sharing, or little memory. */
-@ParameterizedClass
-@MethodSource("dev.reknit.agent.Jdks#homes")
 class HardenedIT {
     private static final int CLASSES = 2_000;
 
@@ -35,11 +30,8 @@ class HardenedIT {
     @TempDir
     private Path folder;
 
-    @Parameter
-    private Path javaHome;
-
     private Program plain() throws Exception {
-        return Program.java(javaHome)
+        return Program.java()
                 .classPath(Jars.pack(folder.resolve("plain.jar"), Plain.class, Flaky.class), Jars.annotations(folder));
     }
 
@@ -118,7 +110,7 @@ class HardenedIT {
         if (Files.notExists(jar)) {
             Jars.pack(jar, Plain.class, Flaky.class);
         }
-        return Program.java(javaHome).classPath(jar).option(options);
+        return Program.java().classPath(jar).option(options);
     }
 
     private static void assertAnswered(Program program) throws Exception {
@@ -131,7 +123,7 @@ class HardenedIT {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void littleMemory_isEnough() throws Exception {
         Path many = many();
-        Program program = Program.java(javaHome)
+        Program program = Program.java()
                 .classPath(Jars.pack(folder.resolve("main.jar"), Many.class), many, Jars.annotations(folder))
                 .option("-Xmx64m", "-XX:+UseSerialGC");
 
@@ -139,7 +131,7 @@ class HardenedIT {
 
         assertThat(result.out()).startsWith("sum " + CLASSES + "\npeak ");
         assertThat(result.errors()).doesNotContain("reknit", "OutOfMemory");
-        System.out.println(javaHome.getFileName() + ", " + CLASSES + " classes, " + CLASSES / EACH_WOVEN + " woven: "
+        System.out.println(CLASSES + " classes, " + CLASSES / EACH_WOVEN + " woven: "
                 + result.out().lines().skip(1).toList());
     }
 
@@ -152,7 +144,7 @@ class HardenedIT {
                 Recursive.Child.class,
                 Flaky.class);
 
-        Result result = Program.java(javaHome)
+        Result result = Program.java()
                 .agent()
                 .classPath(jar, Jars.annotations(folder))
                 .main(Recursive.class)

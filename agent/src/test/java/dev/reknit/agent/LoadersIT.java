@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -77,12 +76,11 @@ class LoadersIT {
         assertThat(run(kind, flaky, Jars.AGENT).out()).endsWith("answer after 3\n");
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.reknit.agent.Jdks#homes")
-    void namedModule_retries(Path javaHome) throws Exception {
+    @Test
+    void namedModule_retries() throws Exception {
         Path app = module("requires dev.reknit;", annotations);
 
-        Result result = Program.java(javaHome)
+        Result result = Program.java()
                 .agent()
                 .modulePath(app, annotations)
                 .main("acme", Plain.class)
@@ -147,7 +145,7 @@ class LoadersIT {
                 .run(
                         System.out,
                         System.err,
-                        "--release=17",
+                        "--release=25",
                         "--module-path",
                         Program.join(modules),
                         "--patch-module",

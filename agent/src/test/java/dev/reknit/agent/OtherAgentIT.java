@@ -20,7 +20,6 @@ import org.jacoco.core.internal.data.CRC64;
 import org.jacoco.core.tools.ExecFileLoader;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -37,12 +36,11 @@ class OtherAgentIT {
         OPEN_TELEMETRY
     }
 
-    /** By default, Reknit's and JaCoCo's agents in either order. The slow profile runs every order on each JDK. */
-    static Stream<Arguments> orders() throws IOException {
-        Path own = Path.of(System.getProperty("java.home"));
+    /** By default, Reknit's and JaCoCo's agents in either order. The slow profile runs every order. */
+    static Stream<List<Agent>> orders() {
         return Boolean.getBoolean("reknit.slow")
-                ? Jdks.homes().flatMap(home -> every().stream().map(order -> Arguments.of(home, order)))
-                : Stream.of(List.of(REKNIT, JACOCO), List.of(JACOCO, REKNIT)).map(order -> Arguments.of(own, order));
+                ? every().stream()
+                : Stream.of(List.of(REKNIT, JACOCO), List.of(JACOCO, REKNIT));
     }
 
     /** Returns every order of two or three agents that include Reknit's. */
@@ -61,10 +59,10 @@ class OtherAgentIT {
 
     @ParameterizedTest
     @MethodSource("orders")
-    void otherAgents_eachDoesItsWork(Path javaHome, List<Agent> order) throws Exception {
+    void otherAgents_eachDoesItsWork(List<Agent> order) throws Exception {
         Path counts = folder.resolve("jacoco.exec");
         Path jar = Jars.pack(folder.resolve("calling.jar"), Calling.class);
-        Program program = Program.java(javaHome).option("-Xverify:all").classPath(jar, Jars.annotations(folder));
+        Program program = Program.java().option("-Xverify:all").classPath(jar, Jars.annotations(folder));
         for (Agent each : order) {
             switch (each) {
                 case REKNIT -> program.agent();

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 final class Program {
     private static final long LONGEST_SECONDS = 180;
 
-    private final Path javaHome;
     private final List<String> options = new ArrayList<>();
     private final List<String> main = new ArrayList<>();
     private final List<String> arguments = new ArrayList<>();
@@ -35,16 +34,10 @@ final class Program {
         }
     }
 
-    private Program(Path javaHome) {
-        this.javaHome = javaHome;
-    }
+    private Program() {}
 
     static Program java() {
-        return java(Path.of(System.getProperty("java.home")));
-    }
-
-    static Program java(Path javaHome) {
-        return new Program(javaHome);
+        return new Program();
     }
 
     Program agent(String... withOptions) {
@@ -104,7 +97,7 @@ final class Program {
     }
 
     Running start() throws IOException {
-        ProcessBuilder builder = ChildJvm.java(javaHome)
+        ProcessBuilder builder = ChildJvm.java()
                 .shortLived(!Boolean.getBoolean("reknit.slow"))
                 .options(options)
                 .command(Stream.concat(main.stream(), arguments.stream()).toList())

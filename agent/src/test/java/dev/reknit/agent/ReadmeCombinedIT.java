@@ -19,7 +19,7 @@ class ReadmeCombinedIT {
                 .orElseThrow()
                 .group(1);
 
-        var result = Program.java(Path.of(System.getProperty("java.home")))
+        var result = Program.java()
                 .agent("log=debug")
                 .classPath(Jars.AGENT)
                 .argument(Files.writeString(folder.resolve("Sync.java"), example))

@@ -9,15 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the README's first example as a source file, with the agent as its only dependency. */
 class ReadmeIT {
-    @ParameterizedTest
-    @MethodSource("dev.reknit.agent.Jdks#homes")
-    void firstExample_retriesUntilTheServerSucceeds(Path javaHome, @TempDir Path folder) throws Exception {
+    @Test
+    void firstExample_retriesUntilTheServerSucceeds(@TempDir Path folder) throws Exception {
         String example = Pattern.compile("(?s)```java\\n(.*?)```")
                 .matcher(Files.readString(Path.of("..", "README.md")))
                 .results()
@@ -35,7 +33,7 @@ class ReadmeIT {
         try {
             String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
 
-            Result result = Program.java(javaHome)
+            Result result = Program.java()
                     .agent("log=debug")
                     .classPath(Jars.AGENT)
                     .argument(source, url)

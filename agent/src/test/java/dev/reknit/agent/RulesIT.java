@@ -14,8 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Rule files apply policies to an application that does not mention Reknit, and their mistakes are reported. The output
@@ -39,10 +37,9 @@ class RulesIT {
         return Files.writeString(folder.resolve("my.rules"), String.join("\n", lines));
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.reknit.agent.Jdks#homes")
-    void rulesAsAgentOption_apply(Path javaHome) throws Exception {
-        Result result = Program.java(javaHome)
+    @Test
+    void rulesAsAgentOption_apply() throws Exception {
+        Result result = Program.java()
                 .agent("rules=" + rules(RETRY))
                 .classPath(jar)
                 .option("-Xverify:all")
@@ -163,9 +160,8 @@ class RulesIT {
                 .contains("ask()  Retry(maxRetries=4, jitter=0, retryOn=IOException) [rule " + rules + ":1]");
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.reknit.agent.Jdks#homes")
-    void classOfTheJdk_isWovenOnlyIfNamedAndPossible(Path javaHome) throws Exception {
+    @Test
+    void classOfTheJdk_isWovenOnlyIfNamedAndPossible() throws Exception {
         Path report = folder.resolve("report.txt");
         Path rules = rules(
                 RETRY,
@@ -174,7 +170,7 @@ class RulesIT {
                 "execution(* java.sql.DriverManager.get*(..)) => Timeout(700)",
                 "within(java.util.Arrays) && execution(* toString(..)) => Timeout(600)");
 
-        Result result = Program.java(javaHome)
+        Result result = Program.java()
                 .agent("rules=" + rules, "report=" + report)
                 .classPath(jar)
                 .option("-Xverify:all")

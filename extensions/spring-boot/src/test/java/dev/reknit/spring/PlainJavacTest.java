@@ -1,7 +1,6 @@
 package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.launcher.ChildJvm;
 import java.io.ByteArrayOutputStream;
@@ -21,13 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs an application as an IDE does: compiled by javac alone, from a folder. */
 @Tag("integration")
 class PlainJavacTest {
-    private static final String JAVA = System.getProperty("java.home");
     private static final String AGENT = System.getProperty("reknit.test.agentJar");
 
     private static final Pattern NEEDED = Pattern.compile(
@@ -146,7 +142,7 @@ class PlainJavacTest {
                         null,
                         null,
                         errors,
-                        "--release=17",
+                        "--release=25",
                         "-proc:none",
                         "-cp",
                         classPath,
@@ -156,9 +152,9 @@ class PlainJavacTest {
         assertThat(result).as(errors.toString()).isZero();
     }
 
-    private String run(String java, String path, String main, String... options) throws Exception {
+    private String run(String path, String main, String... options) throws Exception {
         Path output = folder.resolve("output");
-        Process process = ChildJvm.java(Path.of(java))
+        Process process = ChildJvm.java()
                 .options("-Dreknit.overrides.retry.max-retries=2")
                 .options(options)
                 .classPath(path)
@@ -181,30 +177,27 @@ class PlainJavacTest {
 
     @Test
     void agentOnTheClassPath_retriesAndKeepsStateOverARestart() throws Exception {
-        retriesAndKeepsState(JAVA, withAgent());
+        retriesAndKeepsState(withAgent());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void onJava17_retriesAndKeepsStateOverARestart(boolean agentFirst) throws Exception {
-        String older = System.getProperty("reknit.test.olderJava");
-        assumeTrue(Files.isDirectory(Path.of(older)), "JDK 17 is not installed");
-        retriesAndKeepsState(older, agentFirst ? AGENT + File.pathSeparator + classPath : withAgent());
+    void agentFirstOnTheClassPath_retriesAndKeepsStateOverARestart() throws Exception {
+        retriesAndKeepsState(AGENT + File.pathSeparator + classPath);
     }
 
-    private void retriesAndKeepsState(String java, String path) throws Exception {
-        assertThat(run(java, path, "shop.Shop"))
+    private void retriesAndKeepsState(String path) throws Exception {
+        assertThat(run(path, "shop.Shop"))
                 .contains("order 1 after 3")
                 .containsOnlyOnce("code=CALL_RECOVERED")
                 .doesNotContain("NOT_WOVEN", "ERROR");
-        assertThat(run(java, path, "shop.Shop")).contains("order 2 after 3");
+        assertThat(run(path, "shop.Shop")).contains("order 2 after 3");
     }
 
     @Test
     void withoutAgent_stopsTheStart_andNamesAnOptionThatWorks() throws Exception {
         Path installed = folder.resolve("home/.m2/repository/dev/reknit/reknit-agent");
-        String output = run(JAVA, classPath, "shop.Shop", "-Duser.home=" + folder.resolve("home"));
+        String output = run(classPath, "shop.Shop", "-Duser.home=" + folder.resolve("home"));
         assertThat(output)
                 .contains("APPLICATION FAILED TO START", "not woven: shop.Orders, shop.Prices, shop.Visits", "IDE")
                 .doesNotContain("order 1");
@@ -218,13 +211,13 @@ class PlainJavacTest {
             Files.createDirectories(named.getParent());
             Files.copy(Path.of(AGENT), named);
         }
-        assertThat(run(JAVA, classPath, "shop.Shop", option.group(1))).contains("order 1 after 3");
+        assertThat(run(classPath, "shop.Shop", option.group(1))).contains("order 1 after 3");
     }
 
     @Test
     void junit_attachesBeforeDiscovery_andAStoreReportsAnUnwovenClass() throws Exception {
-        assertThat(run(JAVA, withAgent(), "shop.Tests")).contains("order 1");
-        assertThat(run(JAVA, classPath, "shop.Plain", "-javaagent:" + AGENT + "=exclude=shop.Orders"))
+        assertThat(run(withAgent(), "shop.Tests")).contains("order 1");
+        assertThat(run(classPath, "shop.Plain", "-javaagent:" + AGENT + "=exclude=shop.Orders"))
                 .contains("code=RECOVERY_CLASS_NOT_WOVEN storedClass=shop.Orders", "-javaagent:");
     }
 }

@@ -293,12 +293,9 @@ class ColdStartTest {
                 .as("the parser of annotations, and proxies")
                 .isEmpty();
         assertThat(matching(loaded, "dev.reknit.*\\$\\$Lambda")).as("lambdas").isEmpty();
-        // Later releases generate method handles for the reflective calls of constructors.
-        if (Runtime.version().feature() == 17) {
-            assertThat(matching(loaded, "java.lang.invoke.LambdaForm.*/"))
-                    .as("method handles")
-                    .isEmpty();
-        }
+        assertThat(matching(loaded, "java.lang.runtime.SwitchBootstraps"))
+                .as("pattern switches")
+                .isEmpty();
     }
 
     @Test
@@ -336,9 +333,10 @@ class ColdStartTest {
             assertThat(matching(loaded, "dev.reknit.*\\$\\$Lambda").size())
                     .as("%s: lambdas", run)
                     .isLessThanOrEqualTo(MAX_STORE_LAMBDAS);
-            assertThat(matching(
-                            loaded,
-                            "javax.management.MBeanServerFactory|com.github.benmanes|java.lang.runtime.ObjectMethods"))
+            assertThat(
+                            matching(
+                                    loaded,
+                                    "javax.management.MBeanServerFactory|com.github.benmanes|java.lang.runtime.(ObjectMethods|SwitchBootstraps)"))
                     .as(run)
                     .isEmpty();
         }

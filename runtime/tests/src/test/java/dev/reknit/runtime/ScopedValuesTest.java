@@ -1,11 +1,9 @@
 package dev.reknit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.context.ContextCarrier;
-import dev.reknit.runtime.context.ScopedValueCarrier;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,10 +11,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scoped values reach attempts on other threads. The program needs Java 25, so it is launched from its source. */
+/** Scoped values reach attempts on other threads. The carrier is a service, so the program has its own JVM. */
 class ScopedValuesTest {
     private static final String PROGRAM = """
             import dev.reknit.*;
@@ -57,12 +54,7 @@ class ScopedValuesTest {
             }
             """;
 
-    static boolean hasScopedValues() {
-        return Runtime.version().feature() >= 25;
-    }
-
     @Test
-    @EnabledIf("hasScopedValues")
     @Tag("integration")
     void retriedHedgedAndAbandonableAttempts_seeTheCallersValue(@TempDir Path folder) throws Exception {
         Path source = Files.writeString(folder.resolve("Tenants.java"), PROGRAM);
@@ -76,12 +68,5 @@ class ScopedValuesTest {
                 .start();
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("acme acme acme");
-    }
-
-    @Test
-    void otherObjects_areRejected() {
-        assertThatThrownBy(() -> new ScopedValueCarrier(new ThreadLocal<>()) {})
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("ThreadLocal");
     }
 }

@@ -104,7 +104,7 @@ public final class Interleavings {
 
     private static Thread start(Runnable task) throws Exception {
         if (Boolean.getBoolean("threads.virtual")) {
-            return (Thread) Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
+            return Thread.startVirtualThread(task);
         }
         Thread thread = new Thread(task);
         thread.start();

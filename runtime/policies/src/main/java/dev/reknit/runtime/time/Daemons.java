@@ -1,7 +1,5 @@
 package dev.reknit.runtime.time;
 
-import java.security.AccessController;
-import java.security.PrivilegedAction;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +14,11 @@ public final class Daemons {
     private Daemons() {}
 
     /** Returns an unstarted thread without inherited thread locals and without a context class loader. */
-    @SuppressWarnings("removal")
     public static Thread create(String name, Runnable task) {
-        // Up to Java 23, a thread retains the protection domains of its creator's frames, and so their class loaders.
-        // Within doPrivileged, it retains only this class's.
-        return AccessController.doPrivileged(new Creation(name, task));
+        Thread thread = new Thread(null, task, name, 0, false);
+        thread.setDaemon(true);
+        thread.setContextClassLoader(null);
+        return thread;
     }
 
     /** Returns a task that blocks until the given one has returned normally. Only for the runtime's own threads. */
@@ -81,16 +79,6 @@ public final class Daemons {
                 hasRun = true;
                 worker.run();
             }
-        }
-    }
-
-    private record Creation(String name, Runnable task) implements PrivilegedAction<Thread> {
-        @Override
-        public Thread run() {
-            Thread thread = new Thread(null, task, name, 0, false);
-            thread.setDaemon(true);
-            thread.setContextClassLoader(null);
-            return thread;
         }
     }
 }

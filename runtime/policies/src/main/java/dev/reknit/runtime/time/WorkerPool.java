@@ -9,7 +9,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool for application code that may block or never end. It uses platform threads on every JVM, because a virtual
+ * A pool for application code that may block or never end. It uses platform threads, because a virtual
  * thread that computes or is pinned would keep its carrier from others. The threads are daemons, and end after a minute
  * without work. Tasks start in order of arrival. Thread-safe.
  *
@@ -137,7 +137,7 @@ public final class WorkerPool {
             try {
                 arrival.signal();
             } catch (OutOfMemoryError unsignalled) {
-                // On Java 17, that thread never resumes. The task is queued, and must not be added again.
+                // That thread may never resume. The task is queued, and must not be added again.
                 idleThreads--;
             }
             allHaveThreads = startThreads(coreSize);

@@ -106,13 +106,11 @@ public final class DiskFolder implements Folder {
 
     /**
      * Opens a file for the application's threads, or returns null if they have to use an {@link IoThread}. On Windows,
-     * an open {@code RandomAccessFile} would prevent the deletion of the folder. Under a security manager, a caller may
-     * lack the permission to verify the lock.
+     * an open {@code RandomAccessFile} would prevent the deletion of the folder.
      */
-    @SuppressWarnings("removal")
     @Nullable
     UninterruptibleFile openUninterruptible(String name) {
-        if (!POSIX || !path.getFileSystem().equals(FileSystems.getDefault()) || System.getSecurityManager() != null) {
+        if (!POSIX || !path.getFileSystem().equals(FileSystems.getDefault())) {
             return null;
         }
         try {

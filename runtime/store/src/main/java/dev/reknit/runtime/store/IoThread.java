@@ -3,8 +3,6 @@ package dev.reknit.runtime.store;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.time.Daemons;
 import java.io.IOException;
-import java.security.AccessController;
-import java.security.PrivilegedAction;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
@@ -58,13 +56,9 @@ public final class IoThread extends Thread {
         setContextClassLoader(null);
     }
 
-    /**
-     * Creates an unstarted thread. It retains nothing of its creator; {@link dev.reknit.runtime.time.Daemons} explains
-     * why.
-     */
-    @SuppressWarnings("removal")
+    /** Creates an unstarted thread. It retains nothing of its creator. */
     public static Thread create(String name, Runnable task) {
-        return AccessController.doPrivileged((PrivilegedAction<Thread>) () -> new IoThread(name, task));
+        return new IoThread(name, task);
     }
 
     /**

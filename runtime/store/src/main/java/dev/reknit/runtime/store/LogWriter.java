@@ -4,7 +4,6 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.StackReserve;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
@@ -33,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class LogWriter implements Runnable {
     /** The largest batch that a caller commits. Unlike the writer thread, a caller has to copy the batch. */
     private static final int MAX_DIRECT_BYTES = 32 << 10;
-
-    /** {@code Thread.isVirtual}; null if this Java version lacks it. */
-    private static final @Nullable Method IS_VIRTUAL = findIsVirtual();
 
     private final Folder folder;
     private final LogSettings settings;
@@ -144,18 +140,10 @@ final class LogWriter implements Runnable {
             return allowsDirectCommits
                     && !wantsNewSegment
                     && batch.bytes() <= Math.min(MAX_DIRECT_BYTES, segment.room())
-                    && (IS_VIRTUAL == null || !(boolean) IS_VIRTUAL.invoke(Thread.currentThread()))
+                    && !Thread.currentThread().isVirtual()
                     && StackReserve.isAvailable();
-        } catch (ReflectiveOperationException | VirtualMachineError exhausted) {
+        } catch (VirtualMachineError exhausted) {
             return false;
-        }
-    }
-
-    private static @Nullable Method findIsVirtual() {
-        try {
-            return Thread.class.getMethod("isVirtual");
-        } catch (NoSuchMethodException olderJava) {
-            return null;
         }
     }
 

@@ -23,8 +23,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,11 +87,10 @@ class DirectCommitTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void virtualThread_leavesTheCommitToTheWriter() throws Exception {
         try (Log log = open()) {
             FutureTask<Long> call = new FutureTask<>(() -> append(log, Durability.SYNC));
-            Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, call);
+            Thread.startVirtualThread(call);
             assertThat(call.get()).isOne();
             assertThat(committers).containsExactly(WRITER);
         }

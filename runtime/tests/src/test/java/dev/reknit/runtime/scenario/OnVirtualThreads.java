@@ -36,8 +36,7 @@ public final class OnVirtualThreads implements InvocationInterceptor {
                 thrown[0] = failure;
             }
         };
-        Thread thread = (Thread)
-                Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, test);
+        Thread thread = Thread.startVirtualThread(test);
         thread.join();
         if (thrown[0] != null) {
             throw thrown[0];

@@ -23,7 +23,7 @@ final class KilledTrial {
     private final Random random;
     private final Twin twin;
 
-    /** Selects the next process: even ones use the tests' Java, and every third pair is woven by the agent. */
+    /** Selects the next process: every third pair is woven by the agent. */
     private int number;
 
     private final String program;
@@ -132,11 +132,8 @@ final class KilledTrial {
 
     private ProcessBuilder builder(Leg leg) {
         boolean byAgent = number % 6 >= 4;
-        String older = System.getProperty("reknit.programs.older", "");
-        boolean isOlder = number % 2 == 1 && new File(older, "bin/java").exists();
         number++;
-        String home = isOlder ? older : System.getProperty("java.home");
-        ChildJvm jvm = ChildJvm.java(Path.of(home))
+        ChildJvm jvm = ChildJvm.java()
                 .options(
                         "-Dreknit.store.default.folder=" + folder.resolve("store"),
                         "-Dreknit.store.default.segmentBytes=65536");

@@ -52,14 +52,14 @@ class LauncherTest {
     void javaMissingOrOld_isReportedWithTheRemedy() throws Exception {
         Launcher byHome = Launcher.in(folder).with(Map.of("JAVA_HOME", folder.toString()));
         Launcher byPath = Launcher.in(folder).with(Map.of("JAVA_HOME", "", "PATH", folder.toString()));
-        assertThat(byHome.run(3)).contains("JAVA_HOME is " + folder, "Java 17");
-        assertThat(byPath.run(3)).contains("PATH", "Java 17");
+        assertThat(byHome.run(3)).contains("JAVA_HOME is " + folder, "Java 25");
+        assertThat(byPath.run(3)).contains("PATH", "Java 25");
 
-        for (String version : List.of("1.8.0_402-b06", "11.0.22+7", "16+36")) {
+        for (String version : List.of("1.8.0_402-b06", "17.0.15+6", "24+36")) {
             Path java = Files.writeString(
                     folder.resolve("java"), "#!/bin/sh\necho 'openjdk full version \"" + version + "\"' >&2\n");
             assertThat(java.toFile().setExecutable(true)).isTrue();
-            assertThat(byPath.run(3)).contains("is Java " + version, "Java 17");
+            assertThat(byPath.run(3)).contains("is Java " + version, "Java 25");
         }
     }
 

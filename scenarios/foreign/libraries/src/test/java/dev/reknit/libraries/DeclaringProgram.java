@@ -26,7 +26,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A program with a {@code reknit.properties} on its class path. The agent runs on JDK 17, if that is installed. */
+/** A program with a {@code reknit.properties} on its class path. */
 final class DeclaringProgram {
     private static final Pattern LINE = Pattern.compile("(?m)reknit/ephemeral = [\\w.$]+$");
     private static final Pattern MAIN = Pattern.compile("public class (\\w+)");
@@ -98,9 +98,7 @@ final class DeclaringProgram {
 
     /** Runs the main class, and returns its stdout, followed by its stderr if it has failed. */
     String run(boolean isVerified, String... arguments) throws Exception {
-        Path older = Path.of(System.getProperty("reknit.libraries.older", ""));
-        ChildJvm jvm =
-                way == Way.AGENT && Files.exists(older.resolve("bin/java")) ? ChildJvm.java(older) : ChildJvm.java();
+        ChildJvm jvm = ChildJvm.java();
         if (way == Way.AGENT) {
             jvm.options("-javaagent:" + System.getProperty("reknit.libraries.agent") + "=state=none");
         }
@@ -131,7 +129,7 @@ final class DeclaringProgram {
                 Files.writeString(folder.resolve(name + ".java"), "package " + packageName + ";" + IMPORTS + source);
         runTool(
                 "javac",
-                "--release=17",
+                "--release=25",
                 "-proc:none",
                 "-nowarn",
                 "-cp",

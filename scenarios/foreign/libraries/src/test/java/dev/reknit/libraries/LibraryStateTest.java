@@ -3,7 +3,6 @@ package dev.reknit.libraries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.launcher.SlowExcept;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -26,8 +25,6 @@ class LibraryStateTest {
     @SlowExcept(2)
     void failuresKillsAndShutdowns_leaveEveryTypeEqualToTheModel(Program.Way way) throws Exception {
         Program program = new Program(way, folder, "libraries", "dependency");
-        String older = System.getProperty("reknit.libraries.older", "");
-        boolean hasOlder = Files.exists(Path.of(older, "bin", "java"));
 
         assertThat(program.problems())
                 .allMatch(each -> each.contains("inherits com.acme.Holdings.change")
@@ -42,7 +39,7 @@ class LibraryStateTest {
         }
         String from = full ? "6" : "1";
         String to = full ? "8" : "2";
-        assertThat(program.runOn(hasOlder ? older : System.getProperty("java.home"), "Libraries", from, to, "more"))
+        assertThat(program.run("Libraries", from, to, "more"))
                 .containsExactly(
                         "checked " + to,
                         "an unused library object is written 0 times",

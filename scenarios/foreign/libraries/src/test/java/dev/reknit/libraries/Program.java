@@ -109,7 +109,7 @@ final class Program {
     private Path compile(String sources) throws IOException {
         Path output = Files.createTempDirectory(folder, "classes");
         List<String> arguments = new ArrayList<>(
-                List.of("--release=17", "-proc:none", "-nowarn", "-cp", classPath, "-d", output.toString()));
+                List.of("--release=25", "-proc:none", "-nowarn", "-cp", classPath, "-d", output.toString()));
         files(SOURCES.resolve(sources)).forEach(file -> arguments.add(file.toString()));
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
@@ -151,13 +151,8 @@ final class Program {
 
     /** Runs a main class of {@code com.acme} with verification and without fallback comparisons; returns its output. */
     List<String> run(String main, String... arguments) throws IOException, InterruptedException {
-        return runOn(System.getProperty("java.home"), main, arguments);
-    }
-
-    List<String> runOn(String javaHome, String main, String... arguments) throws IOException, InterruptedException {
-        ChildJvm jvm = ChildJvm.java(Path.of(javaHome))
-                .options("-Dreknit/verify=strict")
-                .classPath(classes + File.pathSeparator + classPath);
+        ChildJvm jvm =
+                ChildJvm.java().options("-Dreknit/verify=strict").classPath(classes + File.pathSeparator + classPath);
         if (way == Way.AGENT) {
             jvm.options("-javaagent:" + System.getProperty("reknit.libraries.agent"));
         }

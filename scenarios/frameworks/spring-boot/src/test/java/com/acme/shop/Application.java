@@ -26,7 +26,7 @@ final class Application implements AutoCloseable {
 
     /** Starts the shop in a working folder, and waits until it serves requests. */
     Application(Way way, Path folder, String database) throws IOException {
-        ProcessBuilder builder = ChildJvm.java(Path.of(System.getProperty("shop.java.home")))
+        ProcessBuilder builder = ChildJvm.java()
                 .shortLived(false)
                 .options(way.options())
                 .command(List.of("-jar", way.jar(), "--spring.datasource.url=" + database))

@@ -39,7 +39,7 @@ record ExampleBuild(Path folder) {
     }
 
     Map<String, String> compile(Stream<JavaFileObject> sources, String... more) throws IOException {
-        List<String> options = new ArrayList<>(List.of("-proc:none", "-parameters", "--release", "17"));
+        List<String> options = new ArrayList<>(List.of("-proc:none", "-parameters", "--release", "25"));
         options.addAll(List.of("-d", Files.createDirectories(classes()).toString(), "-XDshould-stop.ifError=FLOW"));
         options.addAll(List.of(more));
         DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();

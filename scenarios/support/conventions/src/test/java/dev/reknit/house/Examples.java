@@ -36,7 +36,7 @@ record Examples(String page, String imports, String settings, List<Example> all)
     private static final Pattern SETTINGS = Pattern.compile("(?ms)^```properties applied\\n(.*?)^```$");
     private static final Pattern RULES = Pattern.compile("(?ms)^```rules\\n(.*?)^```$");
     private static final Pattern IMPORT = Pattern.compile("(?m)^import [^;]+;$");
-    private static final Pattern PROGRAM = Pattern.compile("(?s)(?:.*\\n|^)[\\w ]*class (\\w+).*? static void main\\(");
+    private static final Pattern PROGRAM = Pattern.compile("(?s)(?:.*\\n|^)[\\w ]*class (\\w+).*? void main\\(");
 
     /** The README has the output of a program in a sentence before the next block. */
     private static final Pattern PRINTS = Pattern.compile("It prints `([^`]*)`");

@@ -19,23 +19,15 @@ public final class ChildJvm {
     private static final List<String> SHORT_LIVED =
             List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC");
 
-    private final Path home;
     private final List<String> options = new ArrayList<>();
     private String classPath = System.getProperty("java.class.path");
     private boolean isShortLived = true;
 
-    private ChildJvm(Path home) {
-        this.home = home;
-    }
+    private ChildJvm() {}
 
     /** Uses the JDK that runs the test. */
     public static ChildJvm java() {
-        return java(Path.of(System.getProperty("java.home")));
-    }
-
-    /** Uses the JDK in the given folder. */
-    public static ChildJvm java(Path home) {
-        return new ChildJvm(home);
+        return new ChildJvm();
     }
 
     /** If false, the JVM uses its default compilers and collector: for long runs, and where these are the subject. */
@@ -83,7 +75,7 @@ public final class ChildJvm {
     /** Returns a builder whose command has no class path and ends with the given words, such as {@code -jar FILE}. */
     public ProcessBuilder command(List<String> words) {
         List<String> command = new ArrayList<>();
-        command.add(home.resolve("bin").resolve("java").toString());
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         if (isShortLived) {
             command.addAll(SHORT_LIVED);
         }

@@ -14,7 +14,7 @@ class MavenTest {
     private static final String PARENT = """
             <packaging>pom</packaging>
             <modules><module>lib</module><module>app</module></modules>
-            <properties><maven.compiler.release>17</maven.compiler.release></properties>
+            <properties><maven.compiler.release>25</maven.compiler.release></properties>
             <dependencies><dependency>
                 <groupId>dev.reknit</groupId><artifactId>reknit-runtime</artifactId><version>%1$s</version>
             </dependency></dependencies>

@@ -56,7 +56,7 @@ class WovenLibraryTest {
     private static final String POM = """
             <project><modelVersion>4.0.0</modelVersion>
             <groupId>shop</groupId><artifactId>shop</artifactId><version>1</version>
-            <properties><maven.compiler.release>17</maven.compiler.release>%3$s</properties>
+            <properties><maven.compiler.release>25</maven.compiler.release>%3$s</properties>
             <dependencies>
                 <dependency><groupId>dev.reknit</groupId><artifactId>reknit-runtime</artifactId><version>%1$s</version></dependency>
                 <dependency><groupId>org.apache.commons</groupId><artifactId>commons-collections4</artifactId><version>%2$s</version></dependency>

@@ -10,7 +10,7 @@ public class Visits {
         return ++count;
     }
 
-    public static void main(String[] args) {
-        System.out.println("visit " + new Visits().next());
+    void main() {
+        IO.println("visit " + next());
     }
 }

@@ -34,7 +34,4 @@ public @interface BeforeLoading {
 
     /** Mixing two copies of the runtime would mix two kinds of gates. */
     String COPY = "a class whose loader has a copy of Reknit's classes of its own";
-
-    /** JDK-8240908: before Java 19 the JVM itself forgets them when a class is retransformed. */
-    String NAMES = "names of parameters in reflection";
 }

@@ -53,12 +53,6 @@ final class Redeployments {
         for (int i = 1; i <= 11; i++) {
             deployAndRemove(i);
         }
-        // Java 17 caches the last record class for which it has generated each of these methods, whoever has loaded it.
-        record Last(String name) {}
-        assertThat(new Last(""))
-                .isEqualTo(new Last(""))
-                .hasSameHashCodeAs(new Last(""))
-                .hasToString("Last[name=]");
         boolean collected = await(() -> {
             System.gc();
             return loaders.stream().allMatch(each -> each.refersTo(null));

@@ -64,15 +64,9 @@ public final class HttpMirror implements Mirror {
     private String download(String path, OutputStream to) throws IOException {
         HttpURLConnection connection = get(path);
         try (InputStream in = connection.getInputStream()) {
-            Sha256.Copy copy = Sha256.copy(in, to);
-            long expected = connection.getContentLengthLong();
-            if (copy.bytes() < expected) {
-                // In Java 17, HttpURLConnection treats a closed connection as the end of the body.
-                throw new EOFException(path + " ended after " + copy.bytes() + " of " + expected + " bytes");
-            }
-            return copy.sha256();
+            return Sha256.copy(in, to).sha256();
         } catch (IOException failure) {
-            // In Java 25, it throws an exception without a class of its own.
+            // HttpURLConnection reports a body that ends early by an exception without a class of its own.
             throw "Premature EOF".equals(failure.getMessage()) ? new EOFException(path + " ended early") : failure;
         } finally {
             connection.disconnect();

@@ -11,9 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,17 +31,6 @@ class ManualTest {
     @TempDir
     Path folder;
 
-    /** The current Java, and Java 17 if it is installed. */
-    private static List<Path> javas() throws IOException {
-        Set<Path> javas = new LinkedHashSet<>(
-                List.of(Path.of(System.getProperty("java.home")).toRealPath()));
-        Path older = Path.of(System.getProperty("reknit.scenarios.olderJava", "none"));
-        if (Files.exists(older)) {
-            javas.add(older.toRealPath());
-        }
-        return List.copyOf(javas);
-    }
-
     @Test
     void everyTypeInTheManual_hasSamples() throws IOException {
         String page = Files.readString(PAGE);
@@ -61,25 +48,14 @@ class ManualTest {
 
     @Test
     @Tag("integration")
-    void allSamples_areRecoveredOnEachJava() throws IOException, InterruptedException {
-        for (Path writer : Boolean.getBoolean("reknit.slow") ? javas() : javas().subList(0, 1)) {
-            Path store = folder.resolve("by-" + writer.getFileName());
-            assertThat(run(writer, store, "write")).isEmpty();
-            // Each Java reads what another has written, if there is another.
-            for (Path reader : javas()) {
-                if (reader.equals(writer) && javas().size() > 1) {
-                    continue;
-                }
-                assertThat(run(reader, store, "read"))
-                        .as("written by %s, read by %s", writer, reader)
-                        .hasSize(2)
-                        .allMatch(each -> each.endsWith(" compared"));
-            }
-        }
+    void allSamples_areRecoveredInAnotherProcess() throws IOException, InterruptedException {
+        Path store = folder.resolve("store");
+        assertThat(run(store, "write")).isEmpty();
+        assertThat(run(store, "read")).hasSize(2).allMatch(each -> each.endsWith(" compared"));
     }
 
-    private List<String> run(Path java, Path store, String what) throws IOException, InterruptedException {
-        ChildJvm jvm = ChildJvm.java(java).options("-Dfile.encoding=UTF-8", "-Dreknit.store.default.folder=" + store);
+    private List<String> run(Path store, String what) throws IOException, InterruptedException {
+        ChildJvm jvm = ChildJvm.java().options("-Dfile.encoding=UTF-8", "-Dreknit.store.default.folder=" + store);
         // Large collections test the encoding, which does not depend on the way of weaving.
         if (Boolean.getBoolean("reknit.slow")
                 || System.getProperty("reknit.scenarios.way", "").endsWith("by-maven-plugin")) {

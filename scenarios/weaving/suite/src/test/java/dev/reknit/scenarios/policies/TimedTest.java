@@ -41,17 +41,11 @@ class TimedTest {
 
     /** Starts a thread of a kind. */
     interface Start {
-        void start(Runnable task) throws ReflectiveOperationException;
+        void start(Runnable task);
     }
 
     static Stream<Start> threads() {
-        Start platform = task -> new Thread(task).start();
-        try {
-            var virtual = Thread.class.getMethod("startVirtualThread", Runnable.class);
-            return Stream.of(platform, task -> virtual.invoke(null, task));
-        } catch (NoSuchMethodException before21) {
-            return Stream.of(platform);
-        }
+        return Stream.of(Thread.ofPlatform()::start, Thread::startVirtualThread);
     }
 
     private static <T> T on(Start thread, Callable<T> task) throws Exception {

@@ -7,9 +7,10 @@ import dev.reknit.testkit.ReknitTest;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.SequencedMap;
 import org.junit.jupiter.api.Test;
 
-/** Policies take effect in classes that were compiled for Java 8 and 11. */
+/** Policies take effect in classes that were compiled for Java 8, 11 and 17. */
 @ReknitTest
 class OldClassFilesTest {
     private final Script script = Script.failing(2);
@@ -28,6 +29,7 @@ class OldClassFilesTest {
     void classFiles_haveTheOldVersions() throws IOException {
         assertThat(majorVersion(Java8.class)).isEqualTo(52);
         assertThat(majorVersion(Java11.class)).isEqualTo(55);
+        assertThat(majorVersion(Java17.class)).isEqualTo(61);
     }
 
     @Test
@@ -66,5 +68,15 @@ class OldClassFilesTest {
     @Test
     void java11PrivateInterfaceMethod_isRetried() {
         assertThat(new Java11(script).secret()).isEqualTo("own 3");
+    }
+
+    @Test
+    void java17LinkedMap_isRolledBack_andHasTheViewsOfJava25() {
+        Java17 subject = new Java17();
+        subject.add("a", script);
+        subject.add("b", Script.failing(1));
+
+        assertThat(((SequencedMap<?, ?>) subject.entries()).reversed())
+                .hasToString("{b1=Attempt[number=2], a0=Attempt[number=3]}");
     }
 }

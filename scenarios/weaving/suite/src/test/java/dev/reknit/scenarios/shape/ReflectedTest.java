@@ -8,7 +8,6 @@ import dev.reknit.Retry;
 import dev.reknit.runtime.Guards;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;
-import dev.reknit.scenarios.BeforeLoading;
 import dev.reknit.scenarios.OwnWeaver;
 import dev.reknit.scenarios.Way;
 import java.io.IOException;
@@ -61,7 +60,6 @@ class ReflectedTest {
     }
 
     @Test
-    @BeforeLoading(BeforeLoading.NAMES)
     void parameterNames_areAsWritten() {
         assertThat(shown.getParameters()).extracting(Parameter::getName).containsExactly("first", "rest");
         assertThat(shown.getParameters()).allMatch(Parameter::isNamePresent);
