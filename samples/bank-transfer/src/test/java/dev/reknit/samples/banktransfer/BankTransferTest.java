@@ -3,7 +3,6 @@ package dev.reknit.samples.banktransfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -25,12 +24,12 @@ class BankTransferTest {
     @Test
     void processAndDatabaseKilledInTurn_ledgerAndAccountsAgree(@TempDir Path folder) throws Exception {
         assumeTrue(PostgresServer.isExpected());
-        try (PostgresDatabase ledger = new PostgresDatabase()) {
+        try (PostgresServer ledger = new PostgresServer()) {
             assertRight(folder, ledger, ROUNDS);
         }
     }
 
-    private static void assertRight(Path folder, @Nullable PostgresDatabase ledger, int rounds) throws Exception {
+    private static void assertRight(Path folder, @Nullable PostgresServer ledger, int rounds) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         boolean right = new Torture(folder, ledger, new PrintStream(out, true, StandardCharsets.UTF_8)).run(rounds);
