@@ -24,7 +24,7 @@ public final class AllInstancesFailedException extends FaultToleranceException i
         super(
                 "Redundant",
                 message,
-                failures.isEmpty() ? null : failures.get(failures.size() - 1).failure());
+                failures.isEmpty() ? null : failures.getLast().failure());
         this.failures = List.copyOf(failures);
         for (InstanceFailure each : failures.subList(0, Math.max(0, failures.size() - 1))) {
             if (each.failure() != getCause()) {

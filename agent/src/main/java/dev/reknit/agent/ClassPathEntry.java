@@ -120,7 +120,7 @@ final class ClassPathEntry {
             names.addAll(classes);
             // Each subdirectory gets a full allowance, so that one without packages cannot hide the packages beside it.
             for (String each : subdirectories) {
-                int unused = addClasses(
+                int _ = addClasses(
                         new File(directory, each), prefix.concat(each).concat("/"), names, MAX_MISSES);
             }
             return MAX_MISSES;

@@ -51,7 +51,7 @@ final class LoadedLibraries {
         if (!location.isEmpty() && !weavers.containsKey(location)) {
             weavers.putIfAbsent(location, survey(loader, name, weaveReporter));
         }
-        String first = packages.computeIfAbsent(name.substring(0, name.lastIndexOf('/') + 1), any -> location);
+        String first = packages.computeIfAbsent(name.substring(0, name.lastIndexOf('/') + 1), _ -> location);
         if (!location.isEmpty() && !first.isEmpty() && !first.equals(location)) {
             weaveReporter.warn(
                     loader,

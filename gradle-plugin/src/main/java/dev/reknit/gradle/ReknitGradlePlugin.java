@@ -138,7 +138,7 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
         // may have extended it.
         UnwovenKotlinClasses.excludeFromClassPath(project, sources);
         // Any plugin may add a compiler, and the script may read the folders right afterwards.
-        project.getPlugins().all(any -> replace.run());
+        project.getPlugins().all(_ -> replace.run());
         project.afterEvaluate(first -> {
             replace.run();
             // The nested action runs after those of other plugins.

@@ -80,7 +80,7 @@ final class Executions {
 
     /** Returns whether an execution should log a warning, which is so unless another one has logged it. */
     boolean shouldLog(String executionId, String warning) {
-        return warnings.computeIfAbsent(warning, any -> executionId).equals(executionId);
+        return warnings.computeIfAbsent(warning, _ -> executionId).equals(executionId);
     }
 
     private static String selection(WeaveOptions options) {

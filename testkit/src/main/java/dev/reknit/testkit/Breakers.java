@@ -97,7 +97,7 @@ public final class Breakers {
         private final Selection selection;
         private volatile boolean matched;
 
-        private volatile Command command = new Command(any -> {}, ConcurrentHashMap.newKeySet());
+        private volatile Command command = new Command(_ -> {}, ConcurrentHashMap.newKeySet());
 
         private Chosen(Selection selection) {
             this.selection = selection;

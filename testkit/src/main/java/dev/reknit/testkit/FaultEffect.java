@@ -50,7 +50,7 @@ record FaultEffect(long delayNanos, boolean hangs, @Nullable Throwable failure) 
             }
             DelayedStage stage = new DelayedStage();
             stage.wait(environment.scheduler().schedule(delayNanos, () -> {
-                try (Environment.Binding ignored = environment.bind()) {
+                try (Environment.Binding _ = environment.bind()) {
                     stage.follow(struck(attempt, self, arguments));
                 } catch (Throwable failure) {
                     stage.completeExceptionally(failure);

@@ -93,7 +93,7 @@ public final class IsolatedStores
         Environment.Binding binding =
                 isSet(context, "junit.jupiter.execution.parallel.enabled") ? bindOwn() : switchParts();
         Environment environment = Environment.current();
-        TemporaryStores stores = new TemporaryStores(environment, any -> false);
+        TemporaryStores stores = new TemporaryStores(environment, _ -> false);
         OPEN.get().push(new Isolation(owner, () -> {
             try (binding;
                     stores) {

@@ -113,7 +113,7 @@ public final class SavedStore {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Folder files = RecoveryCheck.pin(folder);
                 Environment.Binding isolated = environment.bind();
-                TemporaryStores stores = new TemporaryStores(environment, any -> false)) {
+                TemporaryStores stores = new TemporaryStores(environment, _ -> false)) {
             try {
                 new RecoveryTrial(all, factories, name, report).run(files, stores.folder(name), keys);
             } finally {
@@ -140,7 +140,7 @@ public final class SavedStore {
         requireDurable(List.of(classes));
         CheckReport report = new CheckReport(accepted);
         try (Folder files = RecoveryCheck.pin(folder)) {
-            new RecoveryCheck(List.of(classes), any -> null, name, report).check(files, keys);
+            new RecoveryCheck(List.of(classes), _ -> null, name, report).check(files, keys);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

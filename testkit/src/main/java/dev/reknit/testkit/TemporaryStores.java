@@ -32,7 +32,7 @@ final class TemporaryStores implements AutoCloseable {
     }
 
     Path folder(String store) {
-        return folders.computeIfAbsent(store, any -> create());
+        return folders.computeIfAbsent(store, _ -> create());
     }
 
     private static Path create() {

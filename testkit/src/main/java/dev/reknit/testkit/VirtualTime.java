@@ -209,7 +209,7 @@ public final class VirtualTime implements Clock, Scheduler {
     public <T extends @Nullable Object> T await(CompletionStage<T> stage)
             throws ExecutionException, InterruptedException {
         var future = stage.toCompletableFuture();
-        var unused = future.whenComplete((value, failure) -> wake());
+        var _ = future.whenComplete((value, failure) -> wake());
         while (!future.isDone()) {
             settle();
             if (!future.isDone() && !advanceToNext()) {
@@ -318,7 +318,7 @@ public final class VirtualTime implements Clock, Scheduler {
     /** Returns when all other work waits or has ended, with the next time at which work or a task is due. */
     private long settle() {
         workers.skipOtherCallers();
-        boolean unused = workers.awaitTurn(elapsedNanos(), Move.ADVANCE);
+        boolean _ = workers.awaitTurn(elapsedNanos(), Move.ADVANCE);
         return Math.min(background.settle(), workers.nextWakeUp());
     }
 

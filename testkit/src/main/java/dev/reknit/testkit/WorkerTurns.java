@@ -105,7 +105,7 @@ final class WorkerTurns {
             worker.caller.workers++;
             parties.add(worker);
         }
-        var unused = outcome.whenComplete((value, failure) -> removeUnlessStarted(worker));
+        var _ = outcome.whenComplete((value, failure) -> removeUnlessStarted(worker));
         return () -> {
             synchronized (this) {
                 worker.thread = Thread.currentThread();
@@ -145,7 +145,7 @@ final class WorkerTurns {
             wakeFirst();
         }
         Thread thread = Thread.currentThread();
-        var unused = outcome.whenComplete((value, failure) -> LockSupport.unpark(thread));
+        var _ = outcome.whenComplete((value, failure) -> LockSupport.unpark(thread));
         while (!outcome.isDone() && !thread.isInterrupted()) {
             LockSupport.park(this);
         }

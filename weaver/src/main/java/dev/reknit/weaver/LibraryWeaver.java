@@ -56,7 +56,7 @@ public final class LibraryWeaver {
         classes.values().forEach(each -> RawClassFile.of(each).ifPresent(raw -> extended.add(raw.superName())));
         this.index = original.forWeaving(library);
         this.decisions = new TrackingDecisions(index, library);
-        Survey survey = decisions.survey(library, /* mayBeCheckpointed= */ any -> false);
+        Survey survey = decisions.survey(library, /* mayBeCheckpointed= */ _ -> false);
         classes.values().forEach(survey::add);
         others.forEach(survey::addExcluded);
         tracked.forEach(survey::addTracked);

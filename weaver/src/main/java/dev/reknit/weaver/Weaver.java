@@ -239,7 +239,7 @@ public final class Weaver {
     public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
         Rules.ForClass fromRules = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
         ClassPlan selected = Selection.select(
-                type, index, fromRules, configured, hints, tracking == null ? any -> Set.of() : tracking::subtypes);
+                type, index, fromRules, configured, hints, tracking == null ? _ -> Set.of() : tracking::subtypes);
         if (running) {
             selected = selected.refusingOnlyForData();
         }

@@ -161,7 +161,7 @@ public final class WeaveLog {
             }
             taken = null;
             // Clears the interrupt flag that end() has set, so that logging is not interrupted.
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
             // At the exit of an application that never used SLF4J, only warnings and errors are published.
             if (slf4jUsed || isWarning(next.event()) || !ending) {
                 Environment.system().publish(next.event());

@@ -114,13 +114,13 @@ public final class CheckCommand implements Callable<Integer> {
     private void checkApart(ApplicationClasses build, CheckReport report, Path scratch) throws IOException {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         Durables.of(environment).detach();
-        Stores.of(environment).redirect(new StoreRedirection(any -> false, (name, settings) -> false, name -> {
+        Stores.of(environment).redirect(new StoreRedirection(_ -> false, (name, settings) -> false, name -> {
             throw new IllegalStateException("reknit check lets no application code open the store " + name
                     + "; move that out of the static initializer");
         }));
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(build); // Codecs are found through it.
-        try (Environment.Binding ignored = environment.bind();
+        try (Environment.Binding _ = environment.bind();
                 WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
             check(build, report, scratch, progress);
         } finally {
@@ -184,7 +184,7 @@ public final class CheckCommand implements Callable<Integer> {
                         Texts.plain(backup.source()) + " is not a store. Select one in it with --of.");
             }
             StoreRestore restore = new StoreRestore(backups, backup.source(), arguments.keys());
-            var unused = new StoreRestoration(restore, backup, null, null, arguments.keys()).run(to, progress);
+            var _ = new StoreRestoration(restore, backup, null, null, arguments.keys()).run(to, progress);
         }
     }
 }

@@ -58,7 +58,7 @@ public final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean probes = words.equals(List.of("health")) || words.equals(List.of("ready"));
-        Consumer<ClusterMXBean> action = words.isEmpty() || probes ? any -> {} : action();
+        Consumer<ClusterMXBean> action = words.isEmpty() || probes ? _ -> {} : action();
         try (LiveProcess process = LiveProcess.of(pid)) {
             ClusterMXBean cluster = choose(process.proxies("Cluster", ClusterMXBean.class));
             if (probes) {
@@ -84,7 +84,7 @@ public final class ClusterCommand implements Callable<Integer> {
 
     private Consumer<ClusterMXBean> action() {
         String verb = words.size() == 2 ? words.get(0) : "";
-        String what = words.get(words.size() - 1);
+        String what = words.getLast();
         int equals = what.indexOf('=');
         if (verb.equals("add") && equals > 0) {
             return cluster -> cluster.add(what.substring(0, equals), what.substring(equals + 1));

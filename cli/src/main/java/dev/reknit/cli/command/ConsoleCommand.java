@@ -58,7 +58,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     static final class Subject implements ITypeConverter<String> {
         @Override
         public String convert(String value) {
-            String unused = new LocationArguments.Store().convert(value);
+            String _ = new LocationArguments.Store().convert(value);
             return value;
         }
     }

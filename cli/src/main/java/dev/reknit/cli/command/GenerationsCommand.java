@@ -49,7 +49,7 @@ public final class GenerationsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        var unused = keys.keys(); // Rejects an unreadable key file.
+        var _ = keys.keys(); // Rejects an unreadable key file.
         try (Standby standby = SiteArguments.standby(site)) {
             Map<String, Object> all = new LinkedHashMap<>();
             Table table = new Table("GENERATION", "AS OF", ">POSITION", ">SIZE", "KEY", "HISTORY");

@@ -116,7 +116,7 @@ public final class InDoubtCommand implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new CannotException("Nothing with the id " + id + " is in doubt there."));
             TransactionRecord end = doubt.as(known.kept != null ? Kind.FINISHED : Kind.DROPPED);
-            long unused = store.append(RecordType.UNIT, end::write, Durability.SYNC);
+            long _ = store.append(RecordType.UNIT, end::write, Durability.SYNC);
             if (!json) {
                 out.println(Texts.plain(doubt.method()) + (known.kept != null ? " is committed." : " is rolled back."));
             }

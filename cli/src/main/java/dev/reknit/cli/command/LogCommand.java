@@ -74,7 +74,7 @@ public final class LogCommand implements Callable<Integer> {
             LogSelection selection = new LogSelection(inventory, object::fits, from, to);
             LogSelection shown = last == Integer.MAX_VALUE
                     ? selection
-                    : selection.last(last, each -> read(inventory, each, any -> {}));
+                    : selection.last(last, each -> read(inventory, each, _ -> {}));
             LogText text = new LogText(out, store.durable());
             LogReader reader = new LogReader(
                     inventory, shown, json ? event -> out.println(Json.of(LogJson.of(event))) : text::print);

@@ -146,7 +146,7 @@ public final class RestoreCommand extends RepositoryCommand {
 
     private void restore(BackupRepository backups, StoreLocation place, WorkProgress progress) throws IOException {
         List<Backup> all = choice.candidates(backups);
-        Backup newest = all.get(all.size() - 1);
+        Backup newest = all.getLast();
         PointInTime moment = choice.moment();
         if (replace || continues || site != null) {
             choice.refuseFuture(newest);
@@ -264,7 +264,7 @@ public final class RestoreCommand extends RepositoryCommand {
         if (continues && !path.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--continue is for a whole store; omit the object");
         }
-        Backup backup = choice.moment() == null ? sound(backups, all) : all.get(all.size() - 1);
+        Backup backup = choice.moment() == null ? sound(backups, all) : all.getLast();
         StoreRestoration restoration = new StoreRestoration(
                 restore,
                 backup,

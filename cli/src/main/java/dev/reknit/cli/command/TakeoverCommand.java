@@ -222,7 +222,7 @@ public final class TakeoverCommand implements Callable<Integer> {
             if (complete.isEmpty()) {
                 throw new CannotException("No complete backup was shipped. Set backup.to at the primary.");
             }
-            Instant newest = complete.get(complete.size() - 1).ended();
+            Instant newest = complete.getLast().ended();
             Duration age = Duration.between(newest, Instant.now());
             facts.put("backups", complete.size());
             facts.put("backupAgeMillis", age.toMillis());

@@ -66,7 +66,7 @@ final class ConsoleBackups implements AutoCloseable {
         AtomicReference<@Nullable Listing> last = new AtomicReference<>();
         repositories.computeIfAbsent(
                 target.absolute(),
-                any -> new ConsolePoller<>(interval, () -> {
+                _ -> new ConsolePoller<>(interval, () -> {
                     Listing listing = list(target, last.get());
                     last.set(listing);
                     return listing;

@@ -168,7 +168,7 @@ final class ConsoleObject {
         cached.keySet().retainAll(Set.of(key));
         return cached.computeIfAbsent(
                 key,
-                any -> query.text("checkpoint").isEmpty()
+                _ -> query.text("checkpoint").isEmpty()
                         ? at(moment(query.text("at")))
                         : ObjectState.of(store, object, object.checkpoint(query.number("checkpoint", 0))));
     }

@@ -220,11 +220,7 @@ final class ConsoleStore implements AutoCloseable {
         return new ConsoleJson()
                 .verbatim("name", object.name())
                 .verbatim("key", object.key())
-                .with(
-                        "saved",
-                        all.isEmpty()
-                                ? packed
-                                : all.get(all.size() - 1).snapshot().created())
+                .with("saved", all.isEmpty() ? packed : all.getLast().snapshot().created())
                 .with("calls", object.logged() == null ? null : object.logged().entries());
     }
 

@@ -49,7 +49,7 @@ final class RunProblems {
             if (known.size() > 10 * MAX_EXECUTING) {
                 known.clear();
             }
-            return known.computeIfAbsent(run, any -> {
+            return known.computeIfAbsent(run, _ -> {
                 RunReader.History history = runs.find(run.name(), run.key());
                 return history != null
                         && history.records().stream()

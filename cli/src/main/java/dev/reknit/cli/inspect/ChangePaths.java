@@ -50,7 +50,7 @@ final class ChangePaths {
         this.tree = tree;
         this.root = root;
         this.state = new State(tree, new StateNode.Reference(root));
-        discover(new Place(0, ""), state.root(), any -> {});
+        discover(new Place(0, ""), state.root(), _ -> {});
     }
 
     /** Describes the changes that were just applied to the tree. */

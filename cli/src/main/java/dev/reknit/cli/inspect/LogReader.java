@@ -95,7 +95,7 @@ public final class LogReader implements RecordReader {
         if (selection.isOfThem(number)) {
             Declaration declaration = record.declaration();
             Declared now = declared.compute(
-                    number, (any, before) -> declaration.isAnew() || before == null ? new Declared() : before);
+                    number, (_, before) -> declaration.isAnew() || before == null ? new Declared() : before);
             now.methods = sharedMethods.computeIfAbsent(declaration.methods(), same -> same);
             now.undecoded.add(record.classes());
         }

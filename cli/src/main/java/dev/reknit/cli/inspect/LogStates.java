@@ -131,7 +131,7 @@ final class LogStates {
                 && packed.floor() < step.position();
         ObjectSource source = inventory.index().source(identity, inventory.packs());
         RecoveryRule.Base base = RecoveryRule.base(
-                source.files(), isEarlier ? packed : null, file -> file.position() < step.position(), any -> true);
+                source.files(), isEarlier ? packed : null, file -> file.position() < step.position(), _ -> true);
         StateTree[] tree = {new StateTree()};
         source.read(base, (type, bytes) -> {
             if (type != EncodedRecords.CLUSTER_CALL) {

@@ -51,7 +51,7 @@ public final class NeededKeys {
     }
 
     private void add(SortedSet<String> ids, String copy) {
-        ids.forEach(id -> copies.computeIfAbsent(id, any -> new ArrayList<>()).add(copy));
+        ids.forEach(id -> copies.computeIfAbsent(id, _ -> new ArrayList<>()).add(copy));
     }
 
     /** Returns the ids of the keys of a store's files. */

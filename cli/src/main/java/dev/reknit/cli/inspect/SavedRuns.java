@@ -161,11 +161,11 @@ public final class SavedRuns implements RunReader {
             if (sink != null) {
                 sink.add(run, records);
             }
-            StoredRecord last = records.isEmpty() ? null : records.get(records.size() - 1);
+            StoredRecord last = records.isEmpty() ? null : records.getLast();
             String owner = owners.containsKey(row.get("id")) ? holder : "";
             Id id = new Id(run.name(), run.key());
             runs.put(id, Operations.describe(new RunStore.Row(run, last, owner, null), records));
-            unread.computeIfPresent(id, (any, all) -> UnreadMessages.among(all, records));
+            unread.computeIfPresent(id, (_, all) -> UnreadMessages.among(all, records));
             if (keepsValues.test(id.name, id.key)) {
                 values.put(id, RecordedValues.in(records));
             }
@@ -182,7 +182,7 @@ public final class SavedRuns implements RunReader {
                 Id id = new Id(row.text("name"), row.text("key"));
                 boolean needsPayload =
                         sink != null || keepsValues.test(id.name.replace(RunStore.Message.QUEUED, ""), id.key);
-                messages.computeIfAbsent(id, any -> new ArrayList<>())
+                messages.computeIfAbsent(id, _ -> new ArrayList<>())
                         .add(new RunStore.Message(
                                 UUID.fromString(row.text("id")),
                                 id.name,

@@ -165,7 +165,7 @@ public final class StoreInventory {
     public Stream<StoredObject> from(Identity first) {
         requirePacks();
         ObjectCursor cursor = new ObjectCursor(this, unpacked, first, skipped::add);
-        return Stream.iterate(cursor.next(), Objects::nonNull, any -> cursor.next());
+        return Stream.iterate(cursor.next(), Objects::nonNull, _ -> cursor.next());
     }
 
     /** Throws if a pack is missing, because any entry in the remaining packs may then be outdated. */
@@ -192,7 +192,7 @@ public final class StoreInventory {
 
     public boolean isInDamagedBlock(Identity identity) {
         try {
-            PackedObject unused = index.packed(identity);
+            PackedObject _ = index.packed(identity);
             return false;
         } catch (StoreCorruptException damaged) {
             return true;

@@ -26,7 +26,7 @@ public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
     public static StrandedCalls of(StoreView store, Standby standby, Consumer<LogEvent> shown) {
         long reach = standby.reach(store.files());
         StoreInventory inventory = StoreInventory.of(store);
-        LogSelection later = new LogSelection(inventory, any -> true, PointInTime.of(reach + 1), PointInTime.NEWEST);
+        LogSelection later = new LogSelection(inventory, _ -> true, PointInTime.of(reach + 1), PointInTime.NEWEST);
         long[] calls = {0};
         store.read(store.first(), new LogReader(inventory, later, event -> {
             if (event instanceof LogEvent.Call call && call.mark() == null

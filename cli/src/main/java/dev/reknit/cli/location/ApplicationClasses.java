@@ -106,7 +106,7 @@ public final class ApplicationClasses extends URLClassLoader {
                 if (name.matches(NESTED_JAR)) {
                     libraries.add(extract(zip, each, folder, libraries.size() + ".jar"));
                 } else if (name.matches(NESTED_CLASSES + ".*[^/]")) {
-                    Path unused = extract(zip, each, classes, name.replaceFirst(NESTED_CLASSES, ""));
+                    Path _ = extract(zip, each, classes, name.replaceFirst(NESTED_CLASSES, ""));
                 }
             }
         } catch (ZipException other) {

@@ -36,7 +36,7 @@ public final class Scratch {
         Files.walkFileTree(folder, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes attributes) {
-                boolean unused = path.toFile().setWritable(true, true);
+                boolean _ = path.toFile().setWritable(true, true);
                 return FileVisitResult.CONTINUE;
             }
 

@@ -177,7 +177,7 @@ public final class GoodCopies implements AutoCloseable {
         try {
             isUsable = Repair.id(copy.files) != 0
                     && Repair.haveSameHistory(store, copy.files)
-                    && (copies.isEmpty() || Repair.haveSameHistory(copies.get(copies.size() - 1).files, copy.files));
+                    && (copies.isEmpty() || Repair.haveSameHistory(copies.getLast().files, copy.files));
         } finally {
             if (isUsable) {
                 copies.add(new Copy(copy.backup, copy.files, copy.isComplete, copy.isCertain || isProven(copy, store)));
@@ -192,7 +192,7 @@ public final class GoodCopies implements AutoCloseable {
      * belongs to the store.
      */
     private boolean isProven(Copy copy, Folder store) throws IOException {
-        Copy previous = copies.isEmpty() ? null : copies.get(copies.size() - 1);
+        Copy previous = copies.isEmpty() ? null : copies.getLast();
         return shareSegment(store, copy.files)
                 || (previous != null && previous.isCertain && shareSegment(previous.files, copy.files));
     }

@@ -147,7 +147,7 @@ final class RepairAttempt {
         restoreFiles(Long.parseLong(firstSegment.substring(0, firstSegment.indexOf('.'))));
         StoreIndex index = index();
         flawedSnapshots(index).forEach(each -> restored.putIfAbsent(each, copy.backup()));
-        deletePacks(index, any -> true);
+        deletePacks(index, _ -> true);
         deleteDamagedSnapshots();
         Set<String> present = Set.copyOf(folder.list());
         for (String each : files) {

@@ -189,7 +189,7 @@ public final class ReplacedStores {
     }
 
     private static long start(History history) {
-        return history.branches().get(history.branches().size() - 1).position();
+        return history.branches().getLast().position();
     }
 
     private boolean endsAt(Folder store, long position) {

@@ -144,7 +144,7 @@ public record StoreRestoration(
         if (object != null) {
             return restore.one(object, moment, folder);
         }
-        long unused = at == null ? restore.all(backup, folder) : restore.all(moment, folder);
+        long _ = at == null ? restore.all(backup, folder) : restore.all(moment, folder);
         return List.of();
     }
 

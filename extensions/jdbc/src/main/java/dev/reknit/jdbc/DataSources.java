@@ -33,7 +33,7 @@ public final class DataSources {
 
     /** Returns the data sources of an environment. */
     public static DataSources of(Environment environment) {
-        return environment.part(DataSources.class, unused -> new DataSources());
+        return environment.part(DataSources.class, _ -> new DataSources());
     }
 
     /** Names a data source. Stores and locks that are already open keep the one that they have. */

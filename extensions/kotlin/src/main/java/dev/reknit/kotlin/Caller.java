@@ -93,7 +93,7 @@ final class Caller {
         synchronized (this) {
             result = started;
         }
-        var unused = started.whenComplete((value, failure) -> {
+        var _ = started.whenComplete((value, failure) -> {
             if (claim()) {
                 resume(outcome(value, failure));
             }
@@ -187,7 +187,7 @@ final class Caller {
         withheld.forEach(Runnable::run);
         // A resource that was produced before the cancellation took effect is delivered, because nobody else would
         // close it.
-        var unused = call.whenComplete((value, failure) ->
+        var _ = call.whenComplete((value, failure) ->
                 resume(outcome(value, finished || value instanceof AutoCloseable ? failure : cause)));
     }
 

@@ -98,7 +98,7 @@ final class RunTracer implements RunTracing.Tracer {
         @Override
         public String context() {
             StringJoiner lines = new StringJoiner("\n");
-            FORMAT.inject(Context.root().with(span), lines, (any, name, value) -> lines.add(name + SEPARATOR + value));
+            FORMAT.inject(Context.root().with(span), lines, (_, name, value) -> lines.add(name + SEPARATOR + value));
             return lines.toString();
         }
 

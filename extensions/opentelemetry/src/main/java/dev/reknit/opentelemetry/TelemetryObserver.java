@@ -36,7 +36,7 @@ public final class TelemetryObserver implements Observer {
         private @Nullable ReknitTelemetry started;
 
         static Automatic of(Environment environment) {
-            return environment.sharedPart(Automatic.class, any -> new Automatic());
+            return environment.sharedPart(Automatic.class, _ -> new Automatic());
         }
 
         synchronized void start(Environment environment) {

@@ -32,7 +32,7 @@ public final class TelemetryRuns implements RunTracing {
 
     private static Deque<Tracer> tracers(Environment environment) {
         return environment
-                .sharedPart(Tracers.class, any -> new Tracers(new ConcurrentLinkedDeque<>()))
+                .sharedPart(Tracers.class, _ -> new Tracers(new ConcurrentLinkedDeque<>()))
                 .newestFirst();
     }
 }

@@ -94,7 +94,7 @@ final class S3Site implements Site {
         Path file = address.file(CREDENTIALS);
         String name = address.parameters().get(PROVIDER);
         if (name == null) {
-            AwsCredentials unused = credentials(file);
+            AwsCredentials _ = credentials(file);
             return () -> credentials(file);
         }
         if (file != null) {

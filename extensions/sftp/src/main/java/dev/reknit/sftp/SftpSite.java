@@ -189,7 +189,7 @@ final class SftpSite implements Site {
 
     @Override
     public void delete(String name) throws IOException {
-        var unused = ifThere(sftp -> {
+        var _ = ifThere(sftp -> {
             sftp.remove(folder + name);
             return true;
         });

@@ -77,7 +77,7 @@ final class HttpClientBeans implements BeanPostProcessor {
     /** Turns off the retries of Apache's client, unless the application has chosen a strategy for them. */
     private static void disableRetries(Object builder) {
         if (ClientInternals.read(builder, "retryStrategy") == null) {
-            Object unused = ClientInternals.invoke(builder, "disableAutomaticRetries");
+            Object _ = ClientInternals.invoke(builder, "disableAutomaticRetries");
         }
     }
 

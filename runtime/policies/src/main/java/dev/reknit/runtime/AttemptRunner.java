@@ -72,7 +72,7 @@ final class AttemptRunner {
      * it does, code on the thread finds the call's {@link CallMemory}, and its events get the call's number.
      */
     void occupyThread(boolean occupied) {
-        Run unused = CallMemory.swapAttempting(occupied ? run : null);
+        Run _ = CallMemory.swapAttempting(occupied ? run : null);
         if (run.isNumbered() && occupied) {
             CallNumbers.enter(run);
         } else if (run.isNumbered()) {
@@ -104,7 +104,7 @@ final class AttemptRunner {
     /** Makes the next attempt of a method that returns a stage, or a concurrent copy of the running attempt. */
     @Nullable
     Object start() throws Throwable {
-        try (Environment.Binding ignored = run.layers().deadline().bind()) {
+        try (Environment.Binding _ = run.layers().deadline().bind()) {
             return startAttempt();
         }
     }
@@ -112,7 +112,7 @@ final class AttemptRunner {
     private @Nullable Object startAttempt() throws Throwable {
         Invoker plain = alternate == null ? this::invokeBody : alternate;
         // Unlike in next(), the mark encloses everything, because starting the result's work is part of the attempt.
-        try (AttemptMark.Binding ignored = new MarkedAttempt(/* target= */ null).begin()) {
+        try (AttemptMark.Binding _ = new MarkedAttempt(/* target= */ null).begin()) {
             return run.staged(run.layers().within(plain).invoke(run.self(), run.arguments()));
         }
     }
@@ -122,7 +122,7 @@ final class AttemptRunner {
         try {
             return body == null ? run.method().body().invoke(target, given) : body.make();
         } finally {
-            Run unused = CallMemory.swapAttempting(before);
+            Run _ = CallMemory.swapAttempting(before);
         }
     }
 
@@ -185,7 +185,7 @@ final class AttemptRunner {
 
         @Override
         public @Nullable Object invoke(@Nullable Object receiver, @Nullable Object[] given) throws Throwable {
-            try (AttemptMark.Binding ignored = begin()) {
+            try (AttemptMark.Binding _ = begin()) {
                 return target == null ? invokeBody(receiver, given) : target.invoke(receiver, given);
             }
         }

@@ -109,7 +109,7 @@ final class AttemptStages {
         Object stage;
         // A pool (a redundant field) has already left its attempt. The work that starts here still belongs to that
         // attempt, so it runs with the attempt's mark, which counts nested non-idempotent calls.
-        try (AttemptMark.Binding ignored = run.repeats().continueMemberAttempt()) {
+        try (AttemptMark.Binding _ = run.repeats().continueMemberAttempt()) {
             Object followed = copyIfNeeded(result);
             wasUnobserved = false;
             if (kind != null
@@ -146,7 +146,7 @@ final class AttemptStages {
         CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
         UnfinishedWork tracker = work != null && work.addUnobserved(future) ? work : null;
         // One callback serves all three purposes, since each costs two objects and several atomic updates.
-        var unused = future.handle((value, failure) -> {
+        var _ = future.handle((value, failure) -> {
             if (failure == null) {
                 copy.complete(value);
             } else {

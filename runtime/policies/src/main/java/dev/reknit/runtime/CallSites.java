@@ -68,6 +68,6 @@ public final class CallSites {
     }
 
     private static Object constant(Class<?> owner, Class<?> type, String key, Supplier<Object> factory) {
-        return CONSTANTS.get(owner).computeIfAbsent(type.getName() + ' ' + key, any -> factory.get());
+        return CONSTANTS.get(owner).computeIfAbsent(type.getName() + ' ' + key, _ -> factory.get());
     }
 }

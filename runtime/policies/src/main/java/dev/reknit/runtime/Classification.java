@@ -627,7 +627,7 @@ public final class Classification {
         }
         List<Throwable> chain = matchesCauses ? Causes.of(failure) : List.of(failure);
         // The policy lists the exception of an exhausted pool itself, so the failures of the members are not examined.
-        if (lists.lists(AllInstancesFailedException.class) && lists.matches(chain.get(chain.size() - 1))) {
+        if (lists.lists(AllInstancesFailedException.class) && lists.matches(chain.getLast())) {
             return chain.stream().noneMatch(lists::excludes);
         }
         return !excludes(lists, failure) && candidates(failure).stream().anyMatch(lists::matches);
@@ -666,7 +666,7 @@ public final class Classification {
     /** Returns the exceptions by which a failure can be selected, outermost first. */
     public List<Throwable> candidates(Throwable failure) {
         List<Throwable> found = new ArrayList<>(matchesCauses ? Causes.of(failure) : List.of(failure));
-        Causes.members(found.get(found.size() - 1)).forEach(each -> found.addAll(candidates(each)));
+        Causes.members(found.getLast()).forEach(each -> found.addAll(candidates(each)));
         return found;
     }
 

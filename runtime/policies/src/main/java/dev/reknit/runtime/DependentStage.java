@@ -49,7 +49,7 @@ class DependentStage<T> extends CompletableFuture<T> {
     final void inheritCancellation(@Nullable Object result) {
         if (origin.cancellable == null && isCancelledByDependents(result)) {
             origin.cancellable = this;
-            var unused = handle((value, failure) -> origin.cancellable = null);
+            var _ = handle((value, failure) -> origin.cancellable = null);
             origin.cancelIfAsked();
         }
     }

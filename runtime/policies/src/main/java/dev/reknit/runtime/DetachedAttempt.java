@@ -165,7 +165,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         synchronized (this) {
             // Clear the thread, because a later interrupt would hit this thread's next task.
             thread = null;
-            boolean ignored = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
         // Decrement before completing, so that a waiting thread never sees a finished attempt that is still counted.
         uncount();

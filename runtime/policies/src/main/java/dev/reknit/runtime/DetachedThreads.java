@@ -33,7 +33,7 @@ final class DetachedThreads {
         if (onVirtualThread) {
             VIRTUAL_THREADS.newThread(task).start();
         } else {
-            boolean unused = POOL.execute(task);
+            boolean _ = POOL.execute(task);
         }
     }
 

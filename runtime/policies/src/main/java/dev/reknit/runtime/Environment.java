@@ -222,7 +222,7 @@ public final class Environment {
 
     /** Runs a task with this environment bound to the thread, and restores the previous binding. */
     public <T extends @Nullable Object> T call(Callable<T> task) throws Exception {
-        try (Binding ignored = bind()) {
+        try (Binding _ = bind()) {
             return task.call();
         }
     }
@@ -457,7 +457,7 @@ public final class Environment {
             // Breakers, limits and budgets are not parts, but a table in States. While a set is not in use, its table
             // is stored in its map, so that the caller has only one object to keep.
             States.Table nextStates = (States.Table)
-                    next.computeIfAbsent(States.Table.class, any -> new States.Table(/* outlivesClasses= */ false));
+                    next.computeIfAbsent(States.Table.class, _ -> new States.Table(/* outlivesClasses= */ false));
             previous.put(States.Table.class, states.switchTo(nextStates));
             replan();
         }
@@ -496,7 +496,7 @@ public final class Environment {
     }
 
     private void useLatestTracing() {
-        CallTrace.Subscription latest = tracings.isEmpty() ? null : tracings.get(tracings.size() - 1);
+        CallTrace.Subscription latest = tracings.isEmpty() ? null : tracings.getLast();
         tracing = latest == null || latest.spans() == Tracing.Spans.NONE ? null : latest;
         updateFollowed();
     }

@@ -59,7 +59,7 @@ public final class FutureInterface implements DeferredResult<Object> {
                 .findFirst()
                 .orElse(null);
         if (addListener != null) {
-            boolean unused = addListener.trySetAccessible(); // The interface need not be public.
+            boolean _ = addListener.trySetAccessible(); // The interface need not be public.
         }
     }
 

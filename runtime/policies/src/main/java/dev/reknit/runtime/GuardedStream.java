@@ -86,7 +86,7 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
         }
         OpenedStream attempt = beganWith(first);
         if (attempt == null) { // A policy, such as a fallback handler, has supplied the element.
-            attempt = new OpenedStream(unused -> {});
+            attempt = new OpenedStream(_ -> {});
             attempt.onNext(first);
             attempt.onComplete();
         }

@@ -312,7 +312,7 @@ final class LayerChain {
     private static long holdPermitUntil(Layer layer, CompletableFuture<?> until) {
         Runnable release = layer.abandoned();
         if (release != null) {
-            var unused = until.whenComplete((ignored, also) -> release.run());
+            var _ = until.whenComplete((_, also) -> release.run());
         }
         return Layer.PASS;
     }
@@ -466,7 +466,7 @@ final class LayerChain {
         while (inner >= 0 && layers[inner] != by) {
             Runnable release = layers[inner].abandoned();
             if (release != null) {
-                running.whenComplete((ignored, also) -> release.run());
+                running.whenComplete((_, also) -> release.run());
             }
             inner--;
         }

@@ -45,7 +45,7 @@ public abstract class LazyCall<T>
     public final void run(DeferredResult.Call<T> guarded) {
         try {
             if (!cancelled) {
-                var unused = guarded.make(this);
+                var _ = guarded.make(this);
             }
         } catch (RuntimeException notSetUp) {
             accept(null, notSetUp);
@@ -79,7 +79,7 @@ public abstract class LazyCall<T>
 
     /** Receives the stage of the call. */
     final void follow(CompletableFuture<?> stage) {
-        var unused = stage.whenComplete(this);
+        var _ = stage.whenComplete(this);
         hold(stage);
     }
 

@@ -150,7 +150,7 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
         do {
             try {
                 TimeUnit.NANOSECONDS.sleep(nanos);
-            } catch (InterruptedException ignored) {
+            } catch (InterruptedException _) {
                 // Reloading must not end because an application interrupts all threads.
             }
             // The runtime has been shut down, so this thread must end. The task runs once the runtime is used again.

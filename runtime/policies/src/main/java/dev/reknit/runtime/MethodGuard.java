@@ -69,7 +69,7 @@ public final class MethodGuard {
         Class<?> result = type.returnType();
         if (Services.adapterArtifact(result.getName()) != null) {
             // Throws now, and not at the first call, if the adapter is missing.
-            var unused = GuardedMethod.find(lookup, name, type.toMethodDescriptorString());
+            var _ = GuardedMethod.find(lookup, name, type.toMethodDescriptorString());
         }
         boolean returnsStage =
                 result == CompletionStage.class || result == CompletableFuture.class || result == Future.class;
@@ -122,7 +122,7 @@ public final class MethodGuard {
      * @param type the class of the objects; null for a static method
      */
     public void plan(@Nullable Class<?> type, Environment environment) {
-        PolicyChain unused = gate.chains(environment).of(type);
+        PolicyChain _ = gate.chains(environment).of(type);
     }
 
     /** Returns a policy as it is currently configured for calls on an object; null if it is absent or disabled. */

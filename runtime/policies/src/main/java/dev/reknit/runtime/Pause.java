@@ -27,7 +27,7 @@ final class Pause {
         Host.addListener(listener);
         try {
             listener.run();
-            boolean unused = stopped.await(nanos, TimeUnit.NANOSECONDS);
+            boolean _ = stopped.await(nanos, TimeUnit.NANOSECONDS);
         } finally {
             Host.removeListener(listener);
         }

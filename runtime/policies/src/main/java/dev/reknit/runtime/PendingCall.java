@@ -173,7 +173,7 @@ final class PendingCall extends GuardedStage
             LazyStage.start(attempt);
         } else {
             inheritCancellation(attempt);
-            var unused = attempt.handle(this);
+            var _ = attempt.handle(this);
         }
         if (subscription != null) {
             arrive(STARTED);
@@ -282,7 +282,7 @@ final class PendingCall extends GuardedStage
             if (subscription != null) {
                 subscription.accept(result, failure);
             }
-        } catch (Throwable ignored) {
+        } catch (Throwable _) {
             // The call has ended. As with a dependent stage, the subscriber's exception must not reach the source.
         }
     }

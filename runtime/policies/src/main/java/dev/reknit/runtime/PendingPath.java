@@ -132,7 +132,7 @@ final class PendingPath {
             if (each.limit() != Limit.NONE) {
                 long ticket = tickets[slot];
                 tickets[slot] = watch().endNanos(ticket);
-                boolean ignored = watch().leave(ticket);
+                boolean _ = watch().leave(ticket);
             } else if (admitted.length > 0 && each.frameId() != 0) {
                 admitted[--frame] = isNoticed
                         ? AdmissionStack.take(each.frameId(), frameTicket(slot, tickets))
@@ -162,7 +162,7 @@ final class PendingPath {
 
     /** Puts the frames on this thread, which must be in the call's {@link CapturedContext}. */
     void restoreFrames(long[] tickets, AdmittedAttempt[] admitted) {
-        long unused = AdmissionStack.bind(admitted, /* hides= */ false); // The context undoes it.
+        long _ = AdmissionStack.bind(admitted, /* hides= */ false); // The context undoes it.
         for (int slot = 0; slot < transfers.length && admitted.length == 0; slot++) {
             if (transfers[slot].frameId() != 0) {
                 AdmissionStack.push(AdmissionStack.ofThread(), transfers[slot].frameId(), frameTicket(slot, tickets));

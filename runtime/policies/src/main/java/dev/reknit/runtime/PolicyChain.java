@@ -519,7 +519,7 @@ public final class PolicyChain {
             // The three special tickets stand for no permit or other resource.
             boolean isHeld = ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT && ticket != Admission.QUIET;
             if (isHeld) {
-                boolean ignored = admissions.get(i).leave(ticket, self, key);
+                boolean _ = admissions.get(i).leave(ticket, self, key);
             }
         }
     }

@@ -78,28 +78,28 @@ public final class PolicySettings<A extends Annotation> {
     /** Sets an {@code int} attribute. */
     public PolicySettings<A> with(ToIntFunction<? super A> attribute, int value) {
         List<String> asked = new ArrayList<>();
-        var unused = attribute.applyAsInt(SyntheticAnnotation.recorder(type, asked));
+        var _ = attribute.applyAsInt(SyntheticAnnotation.recorder(type, asked));
         return set(last(asked), value);
     }
 
     /** Sets a {@code long} attribute. */
     public PolicySettings<A> with(ToLongFunction<? super A> attribute, long value) {
         List<String> asked = new ArrayList<>();
-        var unused = attribute.applyAsLong(SyntheticAnnotation.recorder(type, asked));
+        var _ = attribute.applyAsLong(SyntheticAnnotation.recorder(type, asked));
         return set(last(asked), value);
     }
 
     /** Sets a {@code double} attribute. */
     public PolicySettings<A> with(ToDoubleFunction<? super A> attribute, double value) {
         List<String> asked = new ArrayList<>();
-        var unused = attribute.applyAsDouble(SyntheticAnnotation.recorder(type, asked));
+        var _ = attribute.applyAsDouble(SyntheticAnnotation.recorder(type, asked));
         return set(last(asked), value);
     }
 
     /** Sets a {@code boolean} attribute. */
     public PolicySettings<A> with(Predicate<? super A> attribute, boolean value) {
         List<String> asked = new ArrayList<>();
-        var unused = attribute.test(SyntheticAnnotation.recorder(type, asked));
+        var _ = attribute.test(SyntheticAnnotation.recorder(type, asked));
         return set(last(asked), value);
     }
 
@@ -209,7 +209,7 @@ public final class PolicySettings<A extends Annotation> {
     /** Returns the name of the attribute that a method reference calls, by applying it to a recorder of the call. */
     private String attributeName(Function<? super A, ?> attribute) {
         List<String> asked = new ArrayList<>();
-        var unused = attribute.apply(SyntheticAnnotation.recorder(type, asked));
+        var _ = attribute.apply(SyntheticAnnotation.recorder(type, asked));
         return last(asked);
     }
 
@@ -218,7 +218,7 @@ public final class PolicySettings<A extends Annotation> {
             throw new IllegalArgumentException(type.getSimpleName()
                     + ": the reference names no attribute; allowed: one such as Retry::maxRetries");
         }
-        return asked.get(asked.size() - 1);
+        return asked.getLast();
     }
 
     private Method attribute(String name) {

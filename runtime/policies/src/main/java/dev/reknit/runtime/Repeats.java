@@ -388,7 +388,7 @@ final class Repeats {
             return;
         }
         // The call is unsafe, so mark the enclosing calls unless it has done so. It is too late to refuse the call.
-        boolean unused = marks.markEnclosing();
+        boolean _ = marks.markEnclosing();
         if (failure != null) {
             // Marks do not reach an enclosing call across a thread of the application, but the exception may.
             DoubtfulFailures.add(failure);

@@ -114,7 +114,7 @@ public final class States {
 
     /** Returns the state that policies share under a name, creating it on first use. */
     <S> S named(String name, Class<S> type, Supplier<S> make) {
-        return type.cast(ofPolicies.byName.computeIfAbsent(new Key(name, type), any -> make.get()));
+        return type.cast(ofPolicies.byName.computeIfAbsent(new Key(name, type), _ -> make.get()));
     }
 
     /**
@@ -293,7 +293,7 @@ public final class States {
         if (states.isEmpty()) {
             registerClass(bean);
         }
-        return type.cast(states.computeIfAbsent(new Key(member, type), any -> make.get()));
+        return type.cast(states.computeIfAbsent(new Key(member, type), _ -> make.get()));
     }
 
     /** Adds a class to {@link #classes} unless it is there, and drops the unloaded classes that the search passes. */

@@ -39,7 +39,7 @@ final class Appended {
 
     /** The position of the last record; 0 if there is none. */
     long last() {
-        return entries.isEmpty() ? 0 : entries.get(entries.size() - 1).position;
+        return entries.isEmpty() ? 0 : entries.getLast().position;
     }
 
     List<Entry> entries() {

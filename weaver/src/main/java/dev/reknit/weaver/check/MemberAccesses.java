@@ -147,7 +147,7 @@ public final class MemberAccesses extends MethodVisitor {
         }
         access.monitor = access.isUnderHandler ? monitor : null;
         if (!accesses.isEmpty()) {
-            accesses.get(accesses.size() - 1).next = access;
+            accesses.getLast().next = access;
         }
         accesses.add(access);
         adjustStack(popped, pushed);

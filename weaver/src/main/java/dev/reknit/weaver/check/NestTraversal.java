@@ -68,7 +68,7 @@ public final class NestTraversal {
         of.walk();
         Map<String, Set<String>> methods = new HashMap<>();
         of.seen.forEach(each ->
-                methods.computeIfAbsent(each.owner(), any -> new HashSet<>()).add(each.member()));
+                methods.computeIfAbsent(each.owner(), _ -> new HashSet<>()).add(each.member()));
         return methods;
     }
 

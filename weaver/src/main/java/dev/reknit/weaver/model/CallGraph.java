@@ -156,7 +156,7 @@ public final class CallGraph {
         if (call.name().equals("<init>")) {
             instantiate(call.owner());
             reachImplementation(call.owner(), call, new HashSet<>());
-        } else if (calls.computeIfAbsent(call.owner(), any -> new LinkedHashSet<>())
+        } else if (calls.computeIfAbsent(call.owner(), _ -> new LinkedHashSet<>())
                 .add(call)) {
             reachImplementation(call.owner(), call, new HashSet<>());
             instantiated
@@ -187,9 +187,7 @@ public final class CallGraph {
 
     /** Registers an instantiated class under a type and its supertypes, and resolves the calls that name them. */
     private void registerAs(String type, String supertype) {
-        if (instantiated
-                .computeIfAbsent(supertype, any -> new LinkedHashSet<>())
-                .add(type)) {
+        if (instantiated.computeIfAbsent(supertype, _ -> new LinkedHashSet<>()).add(type)) {
             calls.getOrDefault(supertype, Set.of()).forEach(each -> reachImplementation(type, each, new HashSet<>()));
             index.find(supertype).ifPresent(found -> found.supertypes().forEach(each -> registerAs(type, each)));
         }

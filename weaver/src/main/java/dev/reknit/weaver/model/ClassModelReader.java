@@ -247,7 +247,7 @@ public final class ClassModelReader extends ClassVisitor {
             public @Nullable AnnotationVisitor visitParameterAnnotation(
                     int parameter, String descriptor, boolean visible) {
                 if (descriptor.equals(InjectedFields.VALUE)) {
-                    valueParameters.add(new InjectedFields.Parameter(methods.get(methods.size() - 1), parameter));
+                    valueParameters.add(new InjectedFields.Parameter(methods.getLast(), parameter));
                 }
                 if (descriptor.equals(Marks.KEY)) {
                     keyParameters.add(parameter);

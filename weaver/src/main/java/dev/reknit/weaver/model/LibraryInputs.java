@@ -86,7 +86,7 @@ public final class LibraryInputs {
 
     /** Like {@link #of}, for a direct use of the JDK. */
     public static Optional<String> ofPlatform(Use use) {
-        return isOfTime(use) ? Optional.of(TIME) : Optional.of(RANDOM_SOURCE).filter(any -> isRandom(use));
+        return isOfTime(use) ? Optional.of(TIME) : Optional.of(RANDOM_SOURCE).filter(_ -> isRandom(use));
     }
 
     /** Returns whether a method reads system properties. */

@@ -419,7 +419,7 @@ public final class RawClassFile {
                 // The fields, the methods, and the attributes of the class follow in this order.
                 at = skipMembers(at, null, pool);
                 at = skipMembers(at, names, pool);
-                int unused = skipAttributes(at, names, pool);
+                int _ = skipAttributes(at, names, pool);
             }
         } catch (ArrayIndexOutOfBoundsException damaged) {
             // The class file is damaged; return the names found so far.

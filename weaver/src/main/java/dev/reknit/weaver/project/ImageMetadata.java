@@ -142,8 +142,7 @@ public final class ImageMetadata {
         if (isSerializable && isLinkable(type)) {
             serialization.add(entry(type.binaryName(), isConditional, List.of()));
             List<ClassModel> levels = index.withSuperclasses(type);
-            String base =
-                    String.valueOf(levels.get(levels.size() - 1).superName()).replace('/', '.');
+            String base = String.valueOf(levels.getLast().superName()).replace('/', '.');
             if (Remedies.isExtensible(base)) { // Recovery allocates the object by the constructor of the JDK class.
                 serialization.add(
                         entry(type.binaryName(), isConditional, Map.of("customTargetConstructorClass", base)));

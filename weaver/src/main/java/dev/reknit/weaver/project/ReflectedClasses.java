@@ -82,10 +82,10 @@ final class ReflectedClasses {
     /** Lists a class under its package and its direct supertypes, and returns its name. */
     private String catalogue(String file, RawClassFile raw) {
         String name = FileTrees.internalName(file);
-        packages.computeIfAbsent(packageOf(name), any -> new ArrayList<>()).add(name);
+        packages.computeIfAbsent(packageOf(name), _ -> new ArrayList<>()).add(name);
         Stream.concat(Stream.ofNullable(raw.superName()), raw.interfaces().stream())
                 .forEach(each ->
-                        subtypes.computeIfAbsent(each, any -> new ArrayList<>()).add(name));
+                        subtypes.computeIfAbsent(each, _ -> new ArrayList<>()).add(name));
         return name;
     }
 

@@ -135,8 +135,7 @@ record LoadedObjects(
         }
         if (isOwnCall(value)) {
             List<Access> body = writes.bodyOf(value.use);
-            return !body.isEmpty()
-                    && isLoaded(body.get(body.size() - 1), loadedOperands(value, parameters, () -> seen), seen);
+            return !body.isEmpty() && isLoaded(body.getLast(), loadedOperands(value, parameters, () -> seen), seen);
         }
         return isOnRepository(value)
                 || (!value.operands.isEmpty() && isLoaded(value.operands.get(0), parameters, seen));

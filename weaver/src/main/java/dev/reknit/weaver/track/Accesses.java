@@ -44,7 +44,7 @@ final class Accesses {
 
     /** Adds a class of the build, whether or not it will be woven. */
     void add(String name, RawClassFile pool, byte[] classFile) {
-        pendingReferences.computeIfAbsent(name, none -> new ArrayList<>()).addAll(nonPlatformFields(pool));
+        pendingReferences.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(nonPlatformFields(pool));
         if (FieldChoice.mayWriteIndirectly(classFile)) {
             pool.strings().forEach(each -> indirectlyWrittenNames.add(reachOf(name) + each));
         }
@@ -78,8 +78,8 @@ final class Accesses {
             byAccessor.put(name, uses.found());
             uses.found()
                     .values()
-                    .forEach(each -> byField.computeIfAbsent(each, none -> new TreeSet<>())
-                            .add(name));
+                    .forEach(each ->
+                            byField.computeIfAbsent(each, _ -> new TreeSet<>()).add(name));
         }
     }
 

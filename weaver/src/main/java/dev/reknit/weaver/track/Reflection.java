@@ -51,7 +51,7 @@ public final class Reflection {
                 + " compares the whole state to find them; change a copy and put that in its place, or call setters";
         return Optional.ofNullable(nest.saved().get(durable.name()))
                 .filter(SavedClass::reflects)
-                .map(any -> new Problem(
+                .map(_ -> new Problem(
                         Problem.Severity.WARNING,
                         durable.binaryName(),
                         "",

@@ -140,7 +140,7 @@ public final class TrackingDecisions {
 
     /** Creates decisions that cover all classes that an index finds. */
     public static TrackingDecisions ofAll(ClassIndex index) {
-        return new TrackingDecisions(index, any -> true);
+        return new TrackingDecisions(index, _ -> true);
     }
 
     /**
@@ -196,7 +196,7 @@ public final class TrackingDecisions {
      */
     public @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans) {
         // First register the class as a possible helper, and the types that its workflows record.
-        boolean unused = saving.helpers().scheduleIfHelper(classFile);
+        boolean _ = saving.helpers().scheduleIfHelper(classFile);
         saving.addWorkflowTypes(type, ownedTypes);
         return decider.decide(type, classFile, plans);
     }

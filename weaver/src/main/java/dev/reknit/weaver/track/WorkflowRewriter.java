@@ -98,7 +98,7 @@ public final class WorkflowRewriter extends ClassVisitor {
     private boolean isStep(String owner, String method, String descriptor) {
         return isStepByMethod.computeIfAbsent(
                 owner + "." + method + descriptor,
-                any -> RecordedMethods.mayReachStep(owner, method, descriptor, index, knownSteps));
+                _ -> RecordedMethods.mayReachStep(owner, method, descriptor, index, knownSteps));
     }
 
     @Override

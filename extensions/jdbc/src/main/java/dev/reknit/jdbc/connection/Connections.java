@@ -234,7 +234,7 @@ public final class Connections implements AutoCloseable {
                 }
                 requestIfNeeded(now, Math.min(deadline - now, firstDeadline - began) + now, now - began >= step);
                 try {
-                    long unused = changed.awaitNanos(Math.min(step, deadline - now));
+                    long _ = changed.awaitNanos(Math.min(step, deadline - now));
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }

@@ -98,7 +98,7 @@ public final class HikariOverflow {
     }
 
     private static void abandon(CompletableFuture<Connection> borrowed) {
-        var unused = borrowed.thenAccept(Connections::drop);
+        var _ = borrowed.thenAccept(Connections::drop);
     }
 
     /**

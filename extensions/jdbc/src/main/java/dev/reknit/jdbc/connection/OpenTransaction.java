@@ -183,7 +183,7 @@ public final class OpenTransaction implements AutoCloseable {
     public void rollBack() {
         try {
             if (isOpen()) {
-                boolean unused = database.runsOnCaller() ? end(true) : IoThread.call(() -> end(true));
+                boolean _ = database.runsOnCaller() ? end(true) : IoThread.call(() -> end(true));
             }
         } catch (IOException impossible) {
             throw new AssertionError(impossible);

@@ -312,7 +312,7 @@ public final class WriteChain {
     }
 
     void onFailure(Consumer<IOException> listener) {
-        var unused = failure.thenAccept(listener);
+        var _ = failure.thenAccept(listener);
     }
 
     void failOnOutage() {

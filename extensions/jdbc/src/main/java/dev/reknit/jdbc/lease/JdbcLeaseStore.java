@@ -109,7 +109,7 @@ public final class JdbcLeaseStore implements LeaseStore {
 
     @Override
     public void release(String name, long token) {
-        boolean unused = release(name, token, Duration.ZERO);
+        boolean _ = release(name, token, Duration.ZERO);
     }
 
     @Override

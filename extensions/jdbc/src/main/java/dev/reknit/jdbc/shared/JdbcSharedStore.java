@@ -346,7 +346,7 @@ public final class JdbcSharedStore implements VersionedStore {
                         || lease.term() > confirmedTerm)
                 && !recovering.getAndSet(true)) {
             try {
-                var unused = Daemons.schedule(database.environment().scheduler(), RECOVERY_PAUSE_NANOS, this::recover);
+                var _ = Daemons.schedule(database.environment().scheduler(), RECOVERY_PAUSE_NANOS, this::recover);
             } catch (Error unscheduled) {
                 recovering.set(false);
                 throw unscheduled;

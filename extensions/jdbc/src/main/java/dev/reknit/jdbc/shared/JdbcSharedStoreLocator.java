@@ -76,7 +76,7 @@ public final class JdbcSharedStoreLocator implements SharedStoreLocator {
                 }
                 for (Leases.Row each : leases) {
                     if (each.holder().isHere()
-                            || each.expires() > firstExpiry.computeIfAbsent(each.id(), any -> each.expires())) {
+                            || each.expires() > firstExpiry.computeIfAbsent(each.id(), _ -> each.expires())) {
                         return each.holder().words()
                                 + (isShared ? ", which has a shared store of this database open" : "");
                     }

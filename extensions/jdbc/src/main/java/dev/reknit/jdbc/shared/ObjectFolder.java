@@ -307,7 +307,7 @@ public final class ObjectFolder implements RemoteFolder {
             change(() -> {
                 if (bytes < size) {
                     Dialect dialect = rows.database().dialect();
-                    buffered.add((updates, folder, any) -> new Pieces(folder).cut(updates, dialect, number, bytes));
+                    buffered.add((updates, folder, _) -> new Pieces(folder).cut(updates, dialect, number, bytes));
                     size = bytes;
                     prefetched = null;
                 }

@@ -277,7 +277,7 @@ final class OwnedObject implements FolderRows {
 
     @Override
     public void onFailure(Consumer<IOException> listener) {
-        var unused = failure.thenAccept(listener);
+        var _ = failure.thenAccept(listener);
     }
 
     @Override

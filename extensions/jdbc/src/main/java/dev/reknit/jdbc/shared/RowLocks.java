@@ -304,7 +304,7 @@ final class RowLocks implements AutoCloseable {
         changes.clear();
         try (ResultSet row = select.getResultSet()) {
             while (row.next()) {
-                boolean unused = changes.add(row);
+                boolean _ = changes.add(row);
             }
         }
     }

@@ -88,7 +88,7 @@ final class RowRead implements Version {
     /** Reads all files as they are, and leaves the object to its owner. */
     RowRead peek() throws IOException {
         for (FileQuery query = firstQuery(); query != null; query = takeFiles(query)) {
-            boolean unused = selectLarge(query);
+            boolean _ = selectLarge(query);
         }
         return this;
     }
@@ -121,8 +121,7 @@ final class RowRead implements Version {
 
     private void select(@Nullable FileQuery query, @Nullable RowTransaction running) throws IOException {
         Database.Work<Boolean> work = (connection, again) -> select(connection, query);
-        boolean unused =
-                running != null ? running.query(work) : store.database().query(work);
+        boolean _ = running != null ? running.query(work) : store.database().query(work);
     }
 
     /**
@@ -136,7 +135,7 @@ final class RowRead implements Version {
             if (known != null && !wasDiscarded && known.isDiscarded()) {
                 return false;
             }
-            boolean unused = database.once(database.attemptMillis() + query.extraMillis())
+            boolean _ = database.once(database.attemptMillis() + query.extraMillis())
                     .execute((connection, again) -> select(connection, query));
             return true;
         } finally {

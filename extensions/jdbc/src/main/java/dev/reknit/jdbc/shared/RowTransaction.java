@@ -167,7 +167,7 @@ final class RowTransaction implements VersionedStore.Transaction {
         /** Loads the files, so that a failure is not mistaken for a record that cannot be applied. */
         @Override
         public boolean isReadable() {
-            ObjectFiles unused = files();
+            ObjectFiles _ = files();
             return true;
         }
 

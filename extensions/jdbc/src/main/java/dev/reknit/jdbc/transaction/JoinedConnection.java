@@ -438,7 +438,7 @@ public final class JoinedConnection implements InvocationHandler {
         if (transaction != null && !transaction.isOver()) {
             transaction.admit(this);
         } else if (!on && began.isInCall()) {
-            JoinedTransaction unused = transaction();
+            JoinedTransaction _ = transaction();
         }
     }
 

@@ -116,7 +116,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     }
 
     private static Connection enlisted(TransactionSource of, Opener opener) throws SQLException {
-        boolean unused = of.order().noteUse();
+        boolean _ = of.order().noteUse();
         Connection connection = opener.open();
         boolean isEnlisted = false;
         try {

@@ -136,7 +136,7 @@ final class ObjectSavepoints {
         TransactionCounter.Setting setting = new TransactionCounter.Setting();
         counter = setting;
         long first = ++lastIssued;
-        return setting.setting(first, any -> preset = first);
+        return setting.setting(first, _ -> preset = first);
     }
 
     private void counterFailed(SQLException failure) throws SQLException {
@@ -237,10 +237,10 @@ final class ObjectSavepoints {
 
     /** Drops the points that have ended, and returns the latest of the others. */
     private @Nullable Point latest() {
-        while (!points.isEmpty() && !points.get(points.size() - 1).objects.isOpen()) {
-            points.remove(points.size() - 1);
+        while (!points.isEmpty() && !points.getLast().objects.isOpen()) {
+            points.removeLast();
         }
-        return points.isEmpty() ? null : points.get(points.size() - 1);
+        return points.isEmpty() ? null : points.getLast();
     }
 
     private boolean isRecorded() {

@@ -47,7 +47,7 @@ final class PoolPriority {
 
         void await() {
             try {
-                boolean unused = served.await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                boolean _ = served.await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException stop) {
                 Thread.currentThread().interrupt();
             }

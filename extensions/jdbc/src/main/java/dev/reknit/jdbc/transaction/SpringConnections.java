@@ -181,7 +181,7 @@ final class SpringConnections {
                     Connection connection = (Connection) getConnection.invoke(bound);
                     try {
                         if (bound != source) {
-                            var unused = connection.getMetaData();
+                            var _ = connection.getMetaData();
                         }
                     } finally {
                         releaseConnection.invoke(connection, bound);

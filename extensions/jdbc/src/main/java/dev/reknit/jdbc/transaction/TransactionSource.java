@@ -103,7 +103,7 @@ public final class TransactionSource implements TransactionFailures.Source {
     /** The sources of one environment, the latest first. */
     private record Registry(List<TransactionSource> sources) {
         static Registry of(Environment environment) {
-            return environment.part(Registry.class, unused -> new Registry(new CopyOnWriteArrayList<>()));
+            return environment.part(Registry.class, _ -> new Registry(new CopyOnWriteArrayList<>()));
         }
 
         boolean hasBegun() {

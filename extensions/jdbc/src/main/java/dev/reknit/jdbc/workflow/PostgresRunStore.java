@@ -244,7 +244,7 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public void markClaims(String workflow, String mark) {
-        marks.compute(workflow, (any, before) -> mark.isEmpty() ? null : mark);
+        marks.compute(workflow, (_, before) -> mark.isEmpty() ? null : mark);
     }
 
     @Override

@@ -129,7 +129,7 @@ public abstract class ArchiveReader {
         return Stream.iterate(
                         keys(after, BATCH),
                         keys -> !keys.isEmpty() && keys.get(0).startsWith(prefix),
-                        keys -> keys(keys.get(keys.size() - 1), BATCH))
+                        keys -> keys(keys.getLast(), BATCH))
                 .map(keys ->
                         keys.stream().filter(each -> each.startsWith(prefix)).toList());
     }

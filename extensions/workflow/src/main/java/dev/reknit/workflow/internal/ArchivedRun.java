@@ -36,7 +36,7 @@ public record ArchivedRun(StoredRun run, String page, List<StoredRecord> history
 
     /** Returns the run with its latest record. */
     public RunStore.Row row() {
-        return new RunStore.Row(run, history.isEmpty() ? null : history.get(history.size() - 1), "", null);
+        return new RunStore.Row(run, history.isEmpty() ? null : history.getLast(), "", null);
     }
 
     /** Returns the messages of the application that the run has not received. */

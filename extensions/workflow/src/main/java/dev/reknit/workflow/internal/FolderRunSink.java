@@ -46,7 +46,7 @@ final class FolderRunSink implements RunStore.Sink {
     }
 
     private void add(RunShard shard, Runnable change) {
-        List<Runnable> changes = pending.computeIfAbsent(shard, any -> new ArrayList<>());
+        List<Runnable> changes = pending.computeIfAbsent(shard, _ -> new ArrayList<>());
         changes.add(change);
         if (changes.size() == BATCH) {
             commit(shard, changes);

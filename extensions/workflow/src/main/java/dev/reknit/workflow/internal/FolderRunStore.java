@@ -243,7 +243,7 @@ public final class FolderRunStore implements RunStore {
     // ---- Queues and rows
 
     private NavigableSet<StoredRun> queue(String name) {
-        return queues.computeIfAbsent(name, any -> new ConcurrentSkipListSet<>(BY_DUE));
+        return queues.computeIfAbsent(name, _ -> new ConcurrentSkipListSet<>(BY_DUE));
     }
 
     NavigableSet<StoredRun> endedQueue() {
@@ -405,7 +405,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public void markClaims(String workflow, String mark) {
-        patchMarks.compute(workflow, (any, before) -> mark.isEmpty() ? null : mark);
+        patchMarks.compute(workflow, (_, before) -> mark.isEmpty() ? null : mark);
     }
 
     @Override

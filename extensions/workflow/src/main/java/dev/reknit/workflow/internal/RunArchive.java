@@ -166,7 +166,7 @@ final class RunArchive extends ArchiveReader {
         shard.change(() -> {
             ArchivedRun found = find(shard, name, key);
             if (found != null) {
-                List<Line> unused = restore(shard, found.page(), found.run()::equals);
+                List<Line> _ = restore(shard, found.page(), found.run()::equals);
                 noteEnded(shard, 0);
             }
         });

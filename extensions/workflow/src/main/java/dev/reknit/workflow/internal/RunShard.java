@@ -183,7 +183,7 @@ final class RunShard implements StoreChoice {
     @Nullable
     Entry last(StoredRun run) {
         List<Entry> entries = records.getOrDefault(run.id(), List.of());
-        return entries.isEmpty() ? null : entries.get(entries.size() - 1);
+        return entries.isEmpty() ? null : entries.getLast();
     }
 
     /** Returns the time of a run's latest record. */
@@ -281,7 +281,7 @@ final class RunShard implements StoreChoice {
 
     @Journaled
     void addLetter(String id, Letter letter) {
-        letters.computeIfAbsent(id, any -> new LinkedHashMap<>()).put(letter.id(), letter);
+        letters.computeIfAbsent(id, _ -> new LinkedHashMap<>()).put(letter.id(), letter);
     }
 
     @Journaled
@@ -318,14 +318,14 @@ final class RunShard implements StoreChoice {
 
     @Journaled
     void append(UUID run, Entry entry) {
-        records.computeIfAbsent(run, any -> new ArrayList<>()).add(entry);
+        records.computeIfAbsent(run, _ -> new ArrayList<>()).add(entry);
     }
 
     @Journaled
     void truncate(UUID run, int length) {
         List<Entry> entries = Objects.requireNonNull(records.get(run));
         while (entries.size() > length) {
-            entries.remove(entries.size() - 1);
+            entries.removeLast();
         }
     }
 

@@ -76,7 +76,7 @@ final class Staging {
 
     /** Runs work under the lock of a key or id. The slot is dropped once no transaction holds or awaits it. */
     private <T> T inSlot(String id, int shard, Function<StagingSlot, T> work) {
-        StagingSlot slot = slots.compute(id, (any, known) -> {
+        StagingSlot slot = slots.compute(id, (_, known) -> {
             StagingSlot used = known == null ? new StagingSlot(shard) : known;
             used.users++;
             return used;
@@ -87,7 +87,7 @@ final class Staging {
             throw outages.note(failure);
         } finally {
             CallingThread.afterTransaction(
-                    () -> slots.computeIfPresent(id, (any, used) -> --used.users == 0 ? null : used));
+                    () -> slots.computeIfPresent(id, (_, used) -> --used.users == 0 ? null : used));
         }
     }
 

@@ -44,7 +44,7 @@ final class UnfinishedRuns {
         UnfinishedRuns runs = new UnfinishedRuns();
         CheckReport report = new CheckReport(List.of());
         try (Folder files = RecoveryCheck.pin(store)) {
-            new RecoveryCheck(List.of(RunShard.class), any -> null, Stores.DEFAULT, report)
+            new RecoveryCheck(List.of(RunShard.class), _ -> null, Stores.DEFAULT, report)
                     .read(files, keys, shard -> runs.replayShard((RunShard) shard));
         }
         if (report.hasRejected()) {
@@ -133,7 +133,7 @@ final class UnfinishedRuns {
     }
 
     private static void add(Map<String, List<String>> groups, String group, StoredRun run) {
-        groups.computeIfAbsent(group, any -> new ArrayList<>()).add(run.name() + " " + run.key());
+        groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(run.name() + " " + run.key());
     }
 
     private String describe() {

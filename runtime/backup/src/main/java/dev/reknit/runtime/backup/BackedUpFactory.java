@@ -45,7 +45,7 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
         }
         for (String each : annotation.exclude()) {
             try {
-                var unused = Exclusions.matching(List.of(OperatingSystem.portableGlob(each)));
+                var _ = Exclusions.matching(List.of(OperatingSystem.portableGlob(each)));
             } catch (PatternSyntaxException e) {
                 Violation.refuseAny(
                         List.of(new Violation("exclude", '"' + each + '"', "a glob pattern such as *.tmp")),

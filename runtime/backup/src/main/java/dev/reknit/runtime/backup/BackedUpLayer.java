@@ -75,7 +75,7 @@ final class BackedUpLayer implements Layer {
             var expiry = run.environment()
                     .scheduler()
                     .schedule(maxWaitNanos, () -> granted.completeExceptionally(waitTimedOut(null)));
-            var unused = granted.whenComplete((done, failure) -> expiry.cancel());
+            var _ = granted.whenComplete((done, failure) -> expiry.cancel());
             return granted;
         }
         try {

@@ -226,7 +226,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     private Predicate<Path> repositoryFolder() {
         if (!(folder instanceof DiskFolder || folder instanceof ReadOnlyFolder)) {
-            return any -> false;
+            return _ -> false;
         }
         Path own = operation("find them", () -> {
             Path path = folder instanceof DiskFolder disk ? disk.path() : Path.of(folder.toString());

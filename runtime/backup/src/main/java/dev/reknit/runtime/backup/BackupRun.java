@@ -143,7 +143,7 @@ final class BackupRun {
                 && verification.areWhole(due(reader));
         if (!isIntact) {
             // Damage seldom comes alone, and this backup may share any chunk.
-            unused = verification.areWhole(index.select(any -> true));
+            unused = verification.areWhole(index.select(_ -> true));
             writer.reportDamagedChunks();
         }
     }

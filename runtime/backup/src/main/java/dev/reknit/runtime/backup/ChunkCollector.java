@@ -95,7 +95,7 @@ final class ChunkCollector {
 
     /** Copies the needed chunks out of packs that are about to be quarantined. */
     void rescue(Set<Long> from, Set<ChunkId> needed) throws IOException {
-        long unused = move(packs(needed).stream()
+        long _ = move(packs(needed).stream()
                 .filter(each -> from.contains(each.number))
                 .toList());
     }
@@ -166,7 +166,7 @@ final class ChunkCollector {
                     continue; // It is not deleted.
                 }
                 for (ChunkId each : pack.needed.values()) {
-                    ByteBuffer unused = reader.read(each); // Verifies the new copy before the old one is deleted.
+                    ByteBuffer _ = reader.read(each); // Verifies the new copy before the old one is deleted.
                 }
             }
             return writer.stored();

@@ -70,7 +70,7 @@ final class ChunkIndex {
     private ChunkIndex(Packs shared, String key) {
         this.shared = shared;
         this.key = key;
-        places = shared.byKey.computeIfAbsent(key, any -> new ConcurrentHashMap<>());
+        places = shared.byKey.computeIfAbsent(key, _ -> new ConcurrentHashMap<>());
     }
 
     /** Reads the index of each pack. A damaged pack is left out, so that the next backup stores its chunks again. */

@@ -85,7 +85,7 @@ final class Exclusions {
      * match names as the locale decodes them.
      */
     private static Pattern regex(String glob) {
-        PathMatcher unused = FileSystems.getDefault().getPathMatcher("glob:" + glob);
+        PathMatcher _ = FileSystems.getDefault().getPathMatcher("glob:" + glob);
         return Pattern.compile(
                 translate(glob, /* inGroup= */ false),
                 Pattern.DOTALL | (File.separatorChar == '/' ? 0 : Pattern.CASE_INSENSITIVE));

@@ -97,7 +97,7 @@ final class FileClaim {
         // Use another thread. Otherwise asynchronous attempts would nest on this stack, before this attempt's caller
         // has its result.
         for (FileClaim each : next) {
-            var unused = SystemTime.INSTANCE.schedule(0, () -> each.granted.complete(true));
+            var _ = SystemTime.INSTANCE.schedule(0, () -> each.granted.complete(true));
         }
     }
 }

@@ -30,7 +30,7 @@ final class FileSavepoint {
 
     private final Path path;
     private final SharedRepository repository;
-    private Predicate<String> excluded = any -> false;
+    private Predicate<String> excluded = _ -> false;
 
     /** Null if the path did not exist. */
     private @Nullable Backup backup;
@@ -65,7 +65,7 @@ final class FileSavepoint {
      */
     static FileSavepoint open(Path path, String to) {
         Path place = repositoryPlace(path, to);
-        return new FileSavepoint(path, OPEN.compute(place, (any, known) -> {
+        return new FileSavepoint(path, OPEN.compute(place, (_, known) -> {
             SharedRepository repository = known == null ? new SharedRepository(place) : known;
             repository.users++;
             return repository;
@@ -110,7 +110,7 @@ final class FileSavepoint {
             Backup made = repository.backups.backUp(path, FileSavepoint::isStoreOrRepository, all);
             backup = made;
             if (repository.users == 1) {
-                List<Backup> unused = repository.backups.keep(Retention.NEWEST, made.source());
+                List<Backup> _ = repository.backups.keep(Retention.NEWEST, made.source());
                 repository.folder.create(MARKER_FILE).close();
                 repository.deletesMarker = true;
                 repository.folder.sync();
@@ -162,7 +162,7 @@ final class FileSavepoint {
 
     /** Releases the savepoint after the attempt. */
     void end() throws IOException {
-        SharedRepository stillOpen = OPEN.computeIfPresent(repository.place, (any, known) -> {
+        SharedRepository stillOpen = OPEN.computeIfPresent(repository.place, (_, known) -> {
             known.users--;
             return known.users == 0 ? null : known;
         });

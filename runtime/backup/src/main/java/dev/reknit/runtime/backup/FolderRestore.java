@@ -201,7 +201,7 @@ final class FolderRestore {
         for (Entry each : entries) {
             if (selection.includes(each) && selection.isStoreFile(each.path())) {
                 for (ChunkId piece : each.pieces()) {
-                    ByteBuffer unused = reader.read(piece);
+                    ByteBuffer _ = reader.read(piece);
                 }
             }
         }

@@ -106,7 +106,7 @@ final class Pruning {
             return List.of();
         }
         List<Manifest> ofSource = regular(source);
-        Manifest newest = ofSource.get(ofSource.size() - 1);
+        Manifest newest = ofSource.getLast();
         Manifest newestComplete = ofSource.stream()
                 .filter(each -> each.backup().missed().isEmpty())
                 .reduce(newest, (one, later) -> later);
@@ -249,7 +249,7 @@ final class Pruning {
             BackupVerification verification = new BackupVerification(underCurrentKey, new ArrayList<>());
             if (!manifest.key().equals(underCurrentKey.index().key())) {
                 // Verifying removes damaged chunks from the index, so that they are copied again.
-                boolean unused = verification.areWhole(
+                boolean _ = verification.areWhole(
                         pieces.stream().filter(underCurrentKey.index()::has).toList());
             }
             pieces.removeIf(underCurrentKey.index()::has);
@@ -261,7 +261,7 @@ final class Pruning {
             to.flush();
             // Verifies the new copies before the old ones are deleted.
             for (ChunkId each : pieces) {
-                ByteBuffer unused = underCurrentKey.read(each);
+                ByteBuffer _ = underCurrentKey.read(each);
             }
             return !pieces.isEmpty();
         }

@@ -79,7 +79,7 @@ final class ReplacedStoreBackup {
         // its own, so it gets the id that an unlabelled backup at that path would compute.
         String id = same.isEmpty()
                 ? Origin.id(Origin.path(source), Sources.owner(/* label= */ "", store))
-                : same.get(same.size() - 1).origin().id();
+                : same.getLast().origin().id();
         return new BackupRun.Source(source, id, /* isStore= */ true, /* isSavepoint= */ false);
     }
 

@@ -145,7 +145,7 @@ public final class Retention {
         kept.addAll(inWindow(oldestFirst));
         oldestFirst.stream().filter(each -> !each.name().isEmpty()).forEach(kept::add);
         if (!oldestFirst.isEmpty()) {
-            kept.add(oldestFirst.get(oldestFirst.size() - 1));
+            kept.add(oldestFirst.getLast());
         }
         return kept;
     }

@@ -251,7 +251,7 @@ final class StoreBackup {
      */
     private static long identity(DataFile file) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-        int unused = file.read(0, header);
+        int _ = file.read(0, header);
         CRC32C checksum = new CRC32C();
         checksum.update(header.flip());
         return checksum.getValue();

@@ -150,7 +150,7 @@ final class StoreKeys {
                 if (manifest.origin().isStoreFile(each.path()) && StoreLayout.isData(FileNames.last(each.path()))) {
                     FileKey key = keyOf(each, reader);
                     keysByStore
-                            .computeIfAbsent(FileNames.parent(each.path()), any -> new TreeSet<>())
+                            .computeIfAbsent(FileNames.parent(each.path()), _ -> new TreeSet<>())
                             .add(mustChange(key, current) ? current : key.id);
                     entry = mustChange(key, current) ? each.with(reencrypt(each, reader, packs, written)) : each;
                 }
@@ -198,7 +198,7 @@ final class StoreKeys {
         try (ChunkReader reader = storage.reader()) {
             for (List<ChunkId> pieces : written) {
                 for (ChunkId each : pieces) {
-                    var unused = reader.read(each);
+                    var _ = reader.read(each);
                 }
             }
         }

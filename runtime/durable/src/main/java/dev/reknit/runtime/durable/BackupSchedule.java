@@ -143,7 +143,7 @@ public final class BackupSchedule {
         this.backsUpCopies = backsUpCopies;
         this.keys = keys;
         this.target = parseTarget(settings);
-        this.targetLock = TARGET_LOCKS.computeIfAbsent(target.absolute(), any -> new Object());
+        this.targetLock = TARGET_LOCKS.computeIfAbsent(target.absolute(), _ -> new Object());
         Duration period = settings.duration(EVERY, Duration.ZERO);
         this.every = period.isZero() ? null : period;
         this.keep = retention(settings);
@@ -383,7 +383,7 @@ public final class BackupSchedule {
             known.remember(backups.id());
         }
         if (isDue && keep != null) {
-            List<Backup> unused = backups.keep(keep, backup.source()); // Deletes the expired backups.
+            List<Backup> _ = backups.keep(keep, backup.source()); // Deletes the expired backups.
         }
         if (isDue && backup.hasDamagedStore()) {
             throw new StoreException(
@@ -396,7 +396,7 @@ public final class BackupSchedule {
     }
 
     private static Details newest(List<Details> backups) {
-        return backups.get(backups.size() - 1);
+        return backups.getLast();
     }
 
     private void noteIfComplete(Backup backup) {
@@ -545,7 +545,7 @@ public final class BackupSchedule {
         Duration maxAge = maxAgeAtShutdown();
         if (maxAge != null && !closed) {
             try {
-                Backup unused = backUpUnlessRecent(BackupOptions.DEFAULTS, maxAge);
+                Backup _ = backUpUnlessRecent(BackupOptions.DEFAULTS, maxAge);
             } catch (RuntimeException failure) {
                 report(failure);
             }

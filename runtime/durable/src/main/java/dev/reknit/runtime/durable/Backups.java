@@ -20,7 +20,7 @@ public final class Backups {
 
     /** Returns the schedules of an environment, by store name. */
     static Map<String, BackupSchedule> schedules(Environment environment) {
-        return environment.part(Backups.class, any -> new Backups()).schedules;
+        return environment.part(Backups.class, _ -> new Backups()).schedules;
     }
 
     /** Makes an incremental backup of the store {@code default}; see {@link #now(String, BackupOptions)}. */

@@ -98,7 +98,7 @@ public final class Checkpoints {
     public static <T> T singleton(Class<T> type, Supplier<? extends T> factory) {
         Objects.requireNonNull(factory, "factory");
         return type.cast(Objects.requireNonNull(
-                keyless(type).get(KeyedObjects.NO_KEY, any -> factory.get(), /* creates= */ true)));
+                keyless(type).get(KeyedObjects.NO_KEY, _ -> factory.get(), /* creates= */ true)));
     }
 
     /**
@@ -160,7 +160,7 @@ public final class Checkpoints {
         if (limit < 1) {
             throw new IllegalArgumentException("limit = " + limit + "; allowed: 1 or more");
         }
-        KeyedObjects unused = keyed(type); // Throws if the class has no key.
+        KeyedObjects _ = keyed(type); // Throws if the class has no key.
         DurableClass durable = DurableGate.type(type);
         return home(durable).keys(durable, after, limit);
     }
@@ -304,7 +304,7 @@ public final class Checkpoints {
                 if (durable == null || durable.context().isGone()) {
                     environment.remove(this);
                 } else if (when.test(event)) {
-                    var unused = durable.checkpointer().request(CheckpointReason.EVENT, /* evenIfUnchanged= */ false);
+                    var _ = durable.checkpointer().request(CheckpointReason.EVENT, /* evenIfUnchanged= */ false);
                 }
             }
         });

@@ -196,7 +196,7 @@ public final class Delivery<T> {
         }
         try {
             // The executor has one thread, so an empty task ends after the deliveries before it.
-            Object unused = executor.submit(() -> {}).get(nanos, TimeUnit.NANOSECONDS);
+            Object _ = executor.submit(() -> {}).get(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException kept) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
@@ -275,7 +275,7 @@ public final class Delivery<T> {
     }
 
     private void retrySoon() {
-        var unused = Daemons.schedule(environment.scheduler(), BUSY_RETRY_NANOS, this::begin);
+        var _ = Daemons.schedule(environment.scheduler(), BUSY_RETRY_NANOS, this::begin);
     }
 
     private void deliver(T message) {
@@ -328,7 +328,7 @@ public final class Delivery<T> {
     private void pause(long nanos) {
         paused = true;
         try {
-            var unused = Daemons.schedule(environment.scheduler(), nanos, () -> {
+            var _ = Daemons.schedule(environment.scheduler(), nanos, () -> {
                 paused = false;
                 begin();
             });

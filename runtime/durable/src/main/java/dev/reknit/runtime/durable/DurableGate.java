@@ -73,7 +73,7 @@ public final class DurableGate {
     public static DurableClass type(Class<?> type) {
         try {
             // Runs the static initializer, which creates the gate.
-            Class<?> unused = Class.forName(type.getName(), true, type.getClassLoader());
+            Class<?> _ = Class.forName(type.getName(), true, type.getClassLoader());
         } catch (ClassNotFoundException hidden) {
             // A hidden class was initialized when it was defined.
         }
@@ -141,7 +141,7 @@ public final class DurableGate {
         DurableClass known = type;
         if (known == null) {
             known = DurableClass.of(lookup, classes, methods -> OutboxFields.register(lookup, methods));
-            var unused = known.types(); // Rejects a part of another weaving format before the store opens.
+            var _ = known.types(); // Rejects a part of another weaving format before the store opens.
             type = known;
         }
         return known;

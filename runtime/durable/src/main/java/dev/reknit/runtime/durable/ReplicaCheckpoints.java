@@ -75,7 +75,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
                 /* clean= */ true,
                 /* failures= */ 0,
                 /* runMillis= */ 0);
-        var unused = to.writeSnapshot(0, output -> {
+        var _ = to.writeSnapshot(0, output -> {
             output.add(CheckpointHeader.TYPE, header::write);
             image.records().forEach((type, record) -> output.add(type, data -> data.put(record)));
             saved.later()
@@ -124,7 +124,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
                 }
             });
         }
-        CheckpointHeader newest = chain.get(chain.size() - 1).header();
+        CheckpointHeader newest = chain.getLast().header();
         return saved(newest.hash(), newest.root(), records, pendingCalls);
     }
 
@@ -187,8 +187,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         // There is no state to hash, so the last unmerged record stands for the data.
         List<PackedObject.Carried> records = compacted.records();
         return Digest.mix(
-                ofIdentity,
-                records.isEmpty() ? 0 : records.get(records.size() - 1).data().hashCode());
+                ofIdentity, records.isEmpty() ? 0 : records.getLast().data().hashCode());
     }
 
     /** Erases objects from all files of the store. */

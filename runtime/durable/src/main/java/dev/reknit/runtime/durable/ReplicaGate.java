@@ -133,7 +133,7 @@ public final class ReplicaGate {
         SameInputs inputs = new SameInputs(null); // All constructors see the same time and randomness.
         Integer enclosingNumber = REPLICA_NUMBER.get();
         for (int i = 0; i < count; i++) {
-            try (SameInputs.Use ignored = inputs.lead()) { // Supplies them to this thread, from the start.
+            try (SameInputs.Use _ = inputs.lead()) { // Supplies them to this thread, from the start.
                 REPLICA_NUMBER.set(i);
                 replicaIsNext();
                 replicas.add(new Replica(i, constructor.invokeWithArguments(arguments)));

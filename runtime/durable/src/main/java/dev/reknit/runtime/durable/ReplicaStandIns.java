@@ -75,7 +75,7 @@ public final class ReplicaStandIns {
         if (factories.containsKey(object.name())) {
             return;
         }
-        try (Environment.Binding ignored = bind()) {
+        try (Environment.Binding _ = bind()) {
             if (!classes.containsKey(object.name())) {
                 classes.putIfAbsent(object.name(), load(object, state));
             }
@@ -84,9 +84,8 @@ public final class ReplicaStandIns {
                     .ifPresent(factory -> {
                         // The trial only has to show that the factory uses no other durable object.
                         StandIn trial = standIn(object);
-                        var unused =
-                                trial.replay(() -> factory.construct(object.key()), new Saved(state, 0, List.of()));
-                        factories.put(object.name(), Optional.of(factory).filter(any -> trial.isSelfContained()));
+                        var _ = trial.replay(() -> factory.construct(object.key()), new Saved(state, 0, List.of()));
+                        factories.put(object.name(), Optional.of(factory).filter(_ -> trial.isSelfContained()));
                     });
         }
     }
@@ -103,7 +102,7 @@ public final class ReplicaStandIns {
             Class<?> type = Class.forName(((StateNode.Fields) tree.node(image.root())).type(), false, loader);
             return Optional.ofNullable(type.getAnnotation(Checkpointed.class))
                     .filter(annotation -> annotation.store().equals(storeName))
-                    .map(any -> DurableGate.type(type))
+                    .map(_ -> DurableGate.type(type))
                     .filter(durable -> durable.name().equals(object.name()));
         } catch (ClassNotFoundException | LinkageError | RuntimeException notHere) {
             return Optional.empty();
@@ -117,7 +116,7 @@ public final class ReplicaStandIns {
 
     /** Returns the state of an object after all its calls; null if no stand-in can compute it. */
     public @Nullable Saved replay(Member object, Saved saved) {
-        try (Environment.Binding ignored = bind()) {
+        try (Environment.Binding _ = bind()) {
             return factories
                     .getOrDefault(object.name(), Optional.empty())
                     .map(factory -> standIn(object).replay(() -> factory.construct(object.key()), saved))
@@ -127,7 +126,7 @@ public final class ReplicaStandIns {
 
     /** Runs a task on a new stand-in for an object. Returns null if there is none, or the task throws. */
     public <T> @Nullable T with(Member object, Function<Replica, @Nullable T> task) {
-        try (Environment.Binding ignored = bind()) {
+        try (Environment.Binding _ = bind()) {
             return factories
                     .getOrDefault(object.name(), Optional.empty())
                     .map(factory -> standIn(object).<T>with(() -> factory.construct(object.key()), task::apply))

@@ -106,7 +106,7 @@ public final class RestorePoints {
         AtomicReference<@Nullable Restored> restored = new AtomicReference<>();
         while (restored.get() == null) {
             Checkpoints.join(durable.store().submit(() -> {
-                try (Environment.Binding ignored = durable.store().environment().bind()) {
+                try (Environment.Binding _ = durable.store().environment().bind()) {
                     restored.set(restore.run());
                 }
             }));

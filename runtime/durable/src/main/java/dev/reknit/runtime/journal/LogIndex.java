@@ -130,7 +130,7 @@ public final class LogIndex implements RecordReader {
                 }
             }
         } else if (record instanceof JournalRecord.Declared declared) {
-            LoggedObject unused = declared(position, declared.declaration());
+            LoggedObject _ = declared(position, declared.declaration());
         } else if (record instanceof JournalRecord.Call call) {
             findOrAdd(call.object()).called(position);
         } else if (record instanceof JournalRecord.Abort abort) {

@@ -172,7 +172,7 @@ public final class ObjectLog {
     }
 
     public void declare(Declaration declaration, byte[] classes) {
-        long unused = append(
+        long _ = append(
                 RecordType.DECLARATION,
                 to -> {
                     declaration.write(to);

@@ -65,7 +65,7 @@ final class ObjectRecords {
             byte[] copy = new byte[data.remaining()];
             data.get(copy);
             bytes += copy.length;
-            byObject.computeIfAbsent(object, any -> new ArrayList<>()).add(new Kept(position, type, copy));
+            byObject.computeIfAbsent(object, _ -> new ArrayList<>()).add(new Kept(position, type, copy));
         }
     }
 

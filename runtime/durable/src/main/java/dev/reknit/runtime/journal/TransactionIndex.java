@@ -54,7 +54,7 @@ public final class TransactionIndex {
     private synchronized void noteFinished(TransactionRecord record) {
         if (finished != null && record.kind() == Kind.FINISHED) {
             String decider = record.stores().get(0); // The record of a prepared unit names only its decider.
-            finished.computeIfAbsent(decider, any -> new ArrayList<>()).add(record.id());
+            finished.computeIfAbsent(decider, _ -> new ArrayList<>()).add(record.id());
         }
     }
 

@@ -241,7 +241,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
             releaseWhenEnded(ending.work(), release);
         } else {
             // The caller is still receiving a stream, so the grace period has not begun.
-            var unused = rest.whenComplete((ignored, also) -> releaseWhenEnded(ending.work(), release));
+            var _ = rest.whenComplete((_, also) -> releaseWhenEnded(ending.work(), release));
         }
         return true;
     }

@@ -419,7 +419,7 @@ public final class Breaker implements ViewContributor {
             }
         } else if (phase instanceof Closed closed && closed.issued(ticket)) {
             // Stop timing the call, so that it does not count as a running slow call.
-            boolean unused = closed.end(ticket, nowIfNeeded(closed, clock));
+            boolean _ = closed.end(ticket, nowIfNeeded(closed, clock));
         }
     }
 

@@ -177,7 +177,7 @@ final class BreakerGroup implements BreakerSelector, ViewContributor {
      * the latest state.
      */
     private void weigh(Object key, Breaker breaker) {
-        var unused = breakers.asMap().compute(key, (same, found) -> isPinned(breaker) ? breaker : found);
+        var _ = breakers.asMap().compute(key, (_, found) -> isPinned(breaker) ? breaker : found);
     }
 
     /** Returns whether a breaker must not be evicted. */

@@ -29,7 +29,7 @@ public final class CircuitBreakers {
 
     /** Returns all breakers. */
     public List<Control> all() {
-        return find(any -> true);
+        return find(_ -> true);
     }
 
     /**

@@ -117,7 +117,7 @@ final class NestedCounting {
      */
     void innerBegan(long ticket, int method, AdmittedAttempt enclosing) {
         if (countsAtOnce(ticket, method)) {
-            long unused = addToEnclosing(enclosing, InnerTally.COUNTED);
+            long _ = addToEnclosing(enclosing, InnerTally.COUNTED);
         }
     }
 

@@ -48,7 +48,7 @@ final class TimeWindow extends Window {
         long tenth = tenth(now);
         Bucket bucket = bucket(tenth);
         if (bucket != null && (int) bucket.get() != Integer.MAX_VALUE) {
-            var unused = bucket.addAndGet(marked ? 1L << 32 | 1 : 1);
+            var _ = bucket.addAndGet(marked ? 1L << 32 | 1 : 1);
         }
         return sum(tenth, 0);
     }

@@ -36,7 +36,7 @@ final class LogBudget {
             ofInstances.values().removeIf(each -> each.fullAt.get() - nanoTime <= 0);
         }
         LogBudget own = ofInstances.size() < MAX_INSTANCES
-                ? ofInstances.computeIfAbsent(instance, any -> new LogBudget())
+                ? ofInstances.computeIfAbsent(instance, _ -> new LogBudget())
                 : ofInstances.getOrDefault(instance, this);
         return own.take(nanoTime);
     }

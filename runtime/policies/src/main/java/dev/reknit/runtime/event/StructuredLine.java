@@ -35,7 +35,7 @@ final class StructuredLine {
     }
 
     void put(String name, @Nullable Object value) {
-        var unused = builder.addKeyValue(name, value instanceof Number ? value : String.valueOf(value));
+        var _ = builder.addKeyValue(name, value instanceof Number ? value : String.valueOf(value));
     }
 
     void log(String text, @Nullable Throwable failure) {

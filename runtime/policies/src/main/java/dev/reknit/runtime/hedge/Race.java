@@ -124,7 +124,7 @@ final class Race {
     private synchronized boolean end() {
         attemptEnded = true;
         if (interrupted) {
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
         return rivalHasWon;
     }

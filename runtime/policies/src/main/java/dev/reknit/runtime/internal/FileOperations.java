@@ -97,7 +97,7 @@ public final class FileOperations {
                 && file.getFileSystem().equals(FileSystems.getDefault())
                 && !file.toFile().canWrite()
                 && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            boolean unused = file.toFile().setWritable(true);
+            boolean _ = file.toFile().setWritable(true);
         }
     }
 }

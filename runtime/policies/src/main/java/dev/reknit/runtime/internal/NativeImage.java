@@ -53,7 +53,7 @@ public final class NativeImage {
     /** As {@link #refusal}, for a class that only has to be found by its name. */
     public static @Nullable String refusalByName(Class<?> type) {
         try {
-            Class<?> unused = Class.forName(type.getName(), false, type.getClassLoader());
+            Class<?> _ = Class.forName(type.getName(), false, type.getClassLoader());
             return null;
         } catch (ClassNotFoundException unregistered) {
             return reason(type.getName());

@@ -66,7 +66,7 @@ public final class StackReserve {
      */
     public static void require() {
         try {
-            long unused = descend(FRAMES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
+            long _ = descend(FRAMES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
         } catch (StackOverflowError exhausted) {
             if (new Throwable().getStackTrace().length >= SHALLOW) {
                 throw exhausted;
@@ -77,7 +77,7 @@ public final class StackReserve {
     /** Returns whether the stack has the reserve, for work that another thread can do instead. */
     public static boolean isAvailable() {
         try {
-            long unused = descend(FRAMES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
+            long _ = descend(FRAMES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
             return true;
         } catch (StackOverflowError exhausted) {
             return false;

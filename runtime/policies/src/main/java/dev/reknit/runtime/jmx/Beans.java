@@ -60,7 +60,7 @@ final class Beans {
 
     /** Registers the existing beans, and subscribes to changes. */
     void begin() {
-        environment.onPlans(ignored -> scheduleUpdate());
+        environment.onPlans(_ -> scheduleUpdate());
         environment.onStates(this::scheduleUpdate);
         update();
     }

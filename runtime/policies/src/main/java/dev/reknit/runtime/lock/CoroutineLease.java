@@ -25,7 +25,7 @@ record CoroutineLease(Lease lease) implements SuspendedCall.Resource {
         if (caller == null) {
             return Lease.held(name);
         }
-        try (Environment.Binding ignored = caller.enter()) {
+        try (Environment.Binding _ = caller.enter()) {
             return Lease.held(name);
         }
     }

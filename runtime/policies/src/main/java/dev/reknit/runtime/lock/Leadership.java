@@ -111,9 +111,9 @@ final class Leadership implements AutoCloseable {
         Renewal renewal = new Renewal(lease, store, environment);
         Term begun = new Term(lease, renewal, new AtomicBoolean());
         lease.whenFree(() -> {
-            String unused = renewal.release();
+            String _ = renewal.release();
         });
-        boolean unused = lease.retain();
+        boolean _ = lease.retain();
         // Resign when the lease is lost, because the store may still consider it held. The callback runs while holding
         // a monitor, so it must not call the store directly.
         renewal.whenLost(() -> {

@@ -286,7 +286,7 @@ public final class Lease {
             if (lost != null
                     && !threads.contains(Thread.currentThread())
                     && interrupted.remove(Thread.currentThread())) {
-                boolean unused = Thread.interrupted();
+                boolean _ = Thread.interrupted();
             }
         }
     }

@@ -115,7 +115,7 @@ public final class LeaseRegistry implements AutoCloseable {
      */
     public synchronized void prepare(@Nullable ClassLoader loader) {
         try {
-            LeaseStore unused = store(loader);
+            LeaseStore _ = store(loader);
         } catch (RefusedCallException | IllegalArgumentException misconfigured) {
             throw misconfigured;
         } catch (RuntimeException unavailable) {

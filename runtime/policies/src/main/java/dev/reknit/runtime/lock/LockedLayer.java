@@ -94,7 +94,7 @@ final class LockedLayer implements Layer {
     }
 
     private void schedule(Runnable task) {
-        var unused = run.environment().scheduler().schedule(0, task);
+        var _ = run.environment().scheduler().schedule(0, task);
     }
 
     /** Returns a stage that completes on the current event loop, if its library accepts tasks. */
@@ -192,7 +192,7 @@ final class LockedLayer implements Layer {
         if (held != null && held.isDone()) {
             return held::end;
         }
-        var unused = queued.thenAccept(NamedLock.Request::end);
+        var _ = queued.thenAccept(NamedLock.Request::end);
         return null;
     }
 }

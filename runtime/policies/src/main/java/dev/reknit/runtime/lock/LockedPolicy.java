@@ -134,7 +134,7 @@ final class LockedPolicy implements Policy {
     NamedLock.Request request(NamedLock lock) {
         NamedLock.Request request = lock.request(maxWaitNanos, this::unusable, () -> eventLoop() != null);
         long began = environment.clock().nanoTime();
-        var unused = request.whenComplete((done, failure) -> {
+        var _ = request.whenComplete((done, failure) -> {
             if (failure == null) {
                 meters.acquired(environment.clock().nanoTime() - began);
             } else {
@@ -184,7 +184,7 @@ final class LockedPolicy implements Policy {
     void expire(NamedLock lock, NamedLock.Request request) {
         var expiry =
                 Daemons.schedule(environment.scheduler(), request.remainingNanos(), () -> request.fail(tooLate(lock)));
-        var unused = request.whenComplete((done, failure) -> expiry.cancel());
+        var _ = request.whenComplete((done, failure) -> expiry.cancel());
     }
 
     private LockedException tooLate(NamedLock lock) {

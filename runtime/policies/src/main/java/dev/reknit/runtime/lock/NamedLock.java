@@ -177,7 +177,7 @@ final class NamedLock {
     boolean await(Request request) throws InterruptedException {
         Clock clock = environment.clock();
         Thread thread = Thread.currentThread();
-        var unused = request.whenComplete((done, failure) -> LockSupport.unpark(thread));
+        var _ = request.whenComplete((done, failure) -> LockSupport.unpark(thread));
         while (!request.isDone()) {
             long left = request.remainingNanos();
             if (left <= 0) {
@@ -342,7 +342,7 @@ final class NamedLock {
         if (yields) {
             turnBeganNanos = now;
         }
-        var unused = environment.scheduler().schedule(yields ? GAP_NANOS : 0, this::serveNext);
+        var _ = environment.scheduler().schedule(yields ? GAP_NANOS : 0, this::serveNext);
     }
 
     private void release(Request holder, Renewal renewal) {
@@ -365,7 +365,7 @@ final class NamedLock {
         holder.release = release;
         holder.released = released;
         scheduledRelease = release;
-        var unused = environment.scheduler().schedule(0, () -> {
+        var _ = environment.scheduler().schedule(0, () -> {
             try {
                 release.run();
             } finally {

@@ -73,7 +73,7 @@ final class PermitQueue {
         waiting.put(request, new Waiting(permits, deadline));
         needed += permits;
         empty = false;
-        var unused = request.whenComplete((outcome, cancelled) -> withdraw(request));
+        var _ = request.whenComplete((outcome, cancelled) -> withdraw(request));
     }
 
     /**
@@ -133,7 +133,7 @@ final class PermitQueue {
 
     /** Completes a request in a separate task, because completing it runs the body of an asynchronous method. */
     private void finish(CompletableFuture<Long> request, long outcome) {
-        var unused = Daemons.schedule(scheduler, 0, () -> request.complete(outcome));
+        var _ = Daemons.schedule(scheduler, 0, () -> request.complete(outcome));
         withdraw(request); // Comes last, so that the request stays queued if scheduling fails.
     }
 

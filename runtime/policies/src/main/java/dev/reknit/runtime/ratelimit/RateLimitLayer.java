@@ -110,7 +110,7 @@ final class RateLimitLayer implements Layer {
 
     /** Returns a stage that completes with the permit, or fails with the rejection. The signal cancels the request. */
     private CompletableFuture<Void> whenAdmitted(CompletableFuture<Long> request, CompletableFuture<Boolean> signal) {
-        var unused = signal.thenRun(() -> request.cancel(false));
+        var _ = signal.thenRun(() -> request.cancel(false));
         return request.thenAccept(this::admitOrReject);
     }
 
@@ -130,7 +130,7 @@ final class RateLimitLayer implements Layer {
         }
         CompletableFuture<Long> due = new CompletableFuture<>();
         Cancellable timer = run.environment().scheduler().schedule(delay, () -> due.complete(Limit.TAKEN));
-        var unused = due.exceptionally(cancelled -> {
+        var _ = due.exceptionally(cancelled -> {
             timer.cancel();
             return delay; // Nobody reads this value.
         });
@@ -155,7 +155,7 @@ final class RateLimitLayer implements Layer {
     private long await(CompletableFuture<Long> request) throws InterruptedException {
         if (!request.isDone()) {
             Thread thread = Thread.currentThread();
-            var unused = request.thenRun(() -> LockSupport.unpark(thread));
+            var _ = request.thenRun(() -> LockSupport.unpark(thread));
         }
         while (!request.isDone()) {
             if (Thread.currentThread().isInterrupted() && request.cancel(false)) {

@@ -64,7 +64,7 @@ final class Choice {
         if (rest == null) {
             release();
         } else {
-            var unused = rest.whenComplete((value, failure) -> release());
+            var _ = rest.whenComplete((value, failure) -> release());
         }
     }
 

@@ -238,7 +238,7 @@ final class ConcurrentCall extends LazyStage {
             outcome.complete(noThread);
             work.withdraw();
         }
-        work.whenComplete((none, failure) -> {
+        work.whenComplete((_, failure) -> {
             choice.release();
             timer.cancel();
             outcome.complete(failure);

@@ -173,7 +173,7 @@ final class Failover {
         CompletableFuture<?> listed =
                 sourceValue() instanceof Members<?> members ? members.firstRead(environment) : null;
         if (listed != null) {
-            return listed.thenCompose(any -> roster().ready);
+            return listed.thenCompose(_ -> roster().ready);
         }
         boolean awaitsProbes = plan.probe() != null && !roster().ready.isDone();
         return awaitsProbes ? roster().ready.copy() : null;
@@ -290,7 +290,7 @@ final class Failover {
             if (!plan.failsBack()) {
                 // Update the rotation now to switch the primary, because the ejection of the old primary may be over by
                 // the next call.
-                var unused = group.refreshRotation(plan, all, sourceValue());
+                var _ = group.refreshRotation(plan, all, sourceValue());
             }
             if (index < 0) {
                 return null;

@@ -24,7 +24,7 @@ final class Failures {
     }
 
     InstanceFailure last() {
-        return failures.get(failures.size() - 1);
+        return failures.getLast();
     }
 
     List<InstanceFailure> all() {

@@ -244,7 +244,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         long sinceRead = environment.clock().nanoTime() - readAt;
         long gapNanos = memberHasFailed ? Math.min(MIN_GAP_NANOS, everyNanos) : everyNanos;
         if (sinceRead >= gapNanos) {
-            var unused = startRead(environment, /* inBackground= */ true);
+            var _ = startRead(environment, /* inBackground= */ true);
         }
     }
 

@@ -197,7 +197,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
 
     @Override
     public void interrupted() {
-        var unused = abandoned();
+        var _ = abandoned();
     }
 
     @Override

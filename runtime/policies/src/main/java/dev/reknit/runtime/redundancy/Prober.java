@@ -78,7 +78,7 @@ final class Prober {
     void probeNewMembers(FieldPlan plan, Roster roster, @Nullable Roster previous) {
         if (previous != null) {
             // Calls may still be waiting for the previous roster.
-            var unused = roster.ready.thenRun(() -> previous.ready.complete(null));
+            var _ = roster.ready.thenRun(() -> previous.ready.complete(null));
             // A member that is already up can serve calls while the new ones are probed.
             if (roster.records().stream().anyMatch(MemberRecord::isUp) && plan.strategy() != Strategy.VOTE) {
                 roster.ready.complete(null);
@@ -287,7 +287,7 @@ final class Prober {
             }
         });
         probeState.unfinishedProbes.incrementAndGet();
-        attempt.whenComplete((none, failure) -> probeState.unfinishedProbes.decrementAndGet());
+        attempt.whenComplete((_, failure) -> probeState.unfinishedProbes.decrementAndGet());
         return attempt;
     }
 
@@ -356,7 +356,7 @@ final class Prober {
 
     /** Runs a callback of a timer or of another thread in the environment of its pool. */
     static void within(Environment environment, Runnable callback) {
-        try (Environment.Binding ignored = environment == Environment.current() ? () -> {} : environment.bind()) {
+        try (Environment.Binding _ = environment == Environment.current() ? () -> {} : environment.bind()) {
             callback.run();
         }
     }

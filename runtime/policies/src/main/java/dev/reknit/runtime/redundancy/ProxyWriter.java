@@ -87,7 +87,7 @@ final class ProxyWriter {
             element = element.getComponentType();
         }
         if (!element.isPrimitive()) {
-            Class<?> unused = lookup.accessClass(element);
+            Class<?> _ = lookup.accessClass(element);
         }
     }
 

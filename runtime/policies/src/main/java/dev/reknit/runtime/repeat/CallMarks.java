@@ -155,7 +155,7 @@ public final class CallMarks {
     public synchronized void unmarkEnclosing() {
         if (isCounted) {
             isCounted = false;
-            boolean unused = enclosing.add(-1, name);
+            boolean _ = enclosing.add(-1, name);
         }
     }
 

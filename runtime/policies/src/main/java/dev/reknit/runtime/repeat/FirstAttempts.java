@@ -53,7 +53,7 @@ public final class FirstAttempts {
         boolean starts =
                 effect != Effect.NONE && marksWithoutExamining() && stack.top().observer() == null;
         if (starts && stack.top().add(1, name)) {
-            boolean unused = stack.top().add(-1, name);
+            boolean _ = stack.top().add(-1, name);
             starts = false;
         }
         stack.push(name, starts);

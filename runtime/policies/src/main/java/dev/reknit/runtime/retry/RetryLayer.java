@@ -80,7 +80,7 @@ final class RetryLayer implements Layer, CallTimeLimit {
     @Override
     public @Nullable CompletionStage<?> before() {
         if (policy.timesCalls()) {
-            long unused = limit.startAndGetLeftNanos();
+            long _ = limit.startAndGetLeftNanos();
         }
         return null;
     }

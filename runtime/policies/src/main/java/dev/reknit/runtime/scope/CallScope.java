@@ -71,7 +71,7 @@ public final class CallScope {
     /** Returns the key of a call. An object is represented by a random id, so that the state does not retain it. */
     public Object key(@Nullable Object self, @Nullable Object key) {
         if (scope == BreakerScope.INSTANCE) {
-            return InstanceIds.ALL.get(Objects.requireNonNull(self), any -> UUID.randomUUID());
+            return InstanceIds.ALL.get(Objects.requireNonNull(self), _ -> UUID.randomUUID());
         }
         return key == null ? NoKey.NULL : key;
     }

@@ -129,7 +129,7 @@ public final class Keys {
     private static @Nullable Object component(Object key, Method accessor) {
         OpenPackages.share(key.getClass());
         try {
-            boolean unused = accessor.trySetAccessible();
+            boolean _ = accessor.trySetAccessible();
             return accessor.invoke(key);
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(

@@ -91,7 +91,7 @@ public final class AttemptThreads {
      * @throws RefusedCallException if it cannot be created
      */
     public void requireExecutor() {
-        Executor unused = executor();
+        Executor _ = executor();
     }
 
     /**
@@ -138,7 +138,7 @@ public final class AttemptThreads {
             return false;
         }
         share.abandoned.incrementAndGet();
-        var unused = attempt.whenComplete((value, failure) -> share.abandoned.decrementAndGet());
+        var _ = attempt.whenComplete((value, failure) -> share.abandoned.decrementAndGet());
         if (interrupt) {
             attempt.interrupt();
         }
@@ -168,7 +168,7 @@ public final class AttemptThreads {
         Object bean = Environment.instances().find(executorType);
         return bean != null
                 ? executorType.cast(bean)
-                : environment.part(Created.class, any -> new Created()).of(executorType, site);
+                : environment.part(Created.class, _ -> new Created()).of(executorType, site);
     }
 
     /** One executor of each class, for all methods of an environment. */
@@ -176,7 +176,7 @@ public final class AttemptThreads {
         private final Map<Class<?>, Executor> executors = new ConcurrentHashMap<>();
 
         Executor of(Class<? extends Executor> type, Site site) {
-            return executors.computeIfAbsent(type, any -> create(type, site));
+            return executors.computeIfAbsent(type, _ -> create(type, site));
         }
 
         private static Executor create(Class<? extends Executor> type, Site site) {

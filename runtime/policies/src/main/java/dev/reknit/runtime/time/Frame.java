@@ -99,7 +99,7 @@ class Frame extends AtomicLong {
         }
         boolean endedInTime = end();
         if (!endedInTime && hasFired()) {
-            boolean ignored = endFired();
+            boolean _ = endFired();
         }
     }
 

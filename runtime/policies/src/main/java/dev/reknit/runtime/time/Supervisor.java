@@ -66,7 +66,7 @@ final class Supervisor implements Runnable, Scheduler.Cancellable {
         try {
             if (previous != null) {
                 LockSupport.parkNanos(pauseNanos());
-                boolean ignored = Thread.interrupted(); // A stray interrupt would cancel every pause.
+                boolean _ = Thread.interrupted(); // A stray interrupt would cancel every pause.
                 report(previous);
             }
             Runnable own = task;

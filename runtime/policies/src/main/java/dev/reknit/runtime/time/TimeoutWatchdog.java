@@ -96,7 +96,7 @@ final class TimeoutWatchdog implements Watch, Runnable {
             throw new IllegalStateException("left twice, or before its time was up");
         }
         if (frame.endFired()) {
-            boolean ignored = Thread.interrupted();
+            boolean _ = Thread.interrupted();
             restoreOuter();
         }
     }
@@ -226,7 +226,7 @@ final class TimeoutWatchdog implements Watch, Runnable {
             LockSupport.parkNanos(this, wait);
         }
         // Clears a stray interrupt, which would keep the thread from parking.
-        boolean ignored = Thread.interrupted();
+        boolean _ = Thread.interrupted();
     }
 
     /** Interrupts the calls that are due, and returns the earliest remaining deadline. */

@@ -50,7 +50,7 @@ final class TimerWatch implements Watch {
         }
         calls.remove(ticket);
         if (call.interrupted) {
-            boolean ignored = Thread.interrupted();
+            boolean _ = Thread.interrupted();
             calls.values().forEach(Call::restore);
         }
     }
@@ -60,7 +60,7 @@ final class TimerWatch implements Watch {
         calls.forEach((number, call) -> {
             if (number > ticket && call.thread == Thread.currentThread()) {
                 calls.remove(number);
-                boolean ignored = call.end();
+                boolean _ = call.end();
             }
         });
     }

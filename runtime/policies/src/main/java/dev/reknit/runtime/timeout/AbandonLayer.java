@@ -77,7 +77,7 @@ final class AbandonLayer implements Layer {
 
     @Override
     public @Nullable Runnable abandoned() {
-        boolean ignored = leave();
+        boolean _ = leave();
         return null;
     }
 

@@ -38,7 +38,7 @@ final class StageLayer implements Layer {
         this.run = run;
         if (ticket > 0) {
             deadline = Deadline.ofCall(run.environment(), ticket);
-            boolean ignored = policy.watch().leave(ticket);
+            boolean _ = policy.watch().leave(ticket);
             wasPending = run.wasPending();
         }
     }

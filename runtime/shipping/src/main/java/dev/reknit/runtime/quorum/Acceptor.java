@@ -155,7 +155,7 @@ final class Acceptor {
 
     /** Tries to replace the metadata. The next attempt finds out whether this or a concurrent change has won. */
     private @Nullable Reply replaceMetadata(StoredRoll before, MemberMetadata next) throws IOException {
-        boolean unused = store.replace(ROLL, before.bytes, next.bytes());
+        boolean _ = store.replace(ROLL, before.bytes, next.bytes());
         return TRY_AGAIN;
     }
 

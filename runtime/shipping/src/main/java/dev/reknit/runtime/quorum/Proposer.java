@@ -117,7 +117,7 @@ final class Proposer {
         return outcome.whenComplete((done, failure) -> {
             // If another operation has queued up behind this one, start it as a separate task.
             if (!queueTails.remove(operation.name, ended)) {
-                var unused = rounds.scheduler().schedule(0, () -> ended.complete(failure));
+                var _ = rounds.scheduler().schedule(0, () -> ended.complete(failure));
             }
         });
     }

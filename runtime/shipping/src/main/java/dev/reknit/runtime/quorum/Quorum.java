@@ -212,7 +212,7 @@ public final class Quorum implements AutoCloseable {
      * @param removed the members to remove, which need not be reachable
      */
     public void changeMembers(List<String> admitted, List<String> removed) {
-        Membership unused = await(reconfiguration.change(
+        Membership _ = await(reconfiguration.change(
                 admitted.stream().map(network::introduce).toList(),
                 removed.stream().map(StoreNetwork::place).toList()));
     }

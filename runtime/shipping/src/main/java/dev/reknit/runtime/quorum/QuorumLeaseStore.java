@@ -27,7 +27,7 @@ record QuorumLeaseStore(Quorum quorum, LeaseRegisters leases) implements LeaseSt
 
     @Override
     public void release(String name, long token) {
-        boolean unused = quorum.await(leases.release(name, token));
+        boolean _ = quorum.await(leases.release(name, token));
     }
 
     @Override
@@ -38,7 +38,7 @@ record QuorumLeaseStore(Quorum quorum, LeaseRegisters leases) implements LeaseSt
     /** Always returns true: a quorum never loses a stored lease, so a release has no such loss to report. */
     @Override
     public boolean release(String name, long token, Duration minHold) {
-        boolean unused = quorum.await(leases.extend(name, token, minHold.toMillis()));
+        boolean _ = quorum.await(leases.extend(name, token, minHold.toMillis()));
         return true;
     }
 

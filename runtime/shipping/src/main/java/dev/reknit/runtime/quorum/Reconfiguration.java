@@ -52,7 +52,7 @@ final class Reconfiguration {
                     return current().thenApply(now -> checkSame(now, places));
                 }
             }
-            return fromAll(places, Request.of(Step.DESCRIBE, first)).thenApply(any -> first);
+            return fromAll(places, Request.of(Step.DESCRIBE, first)).thenApply(_ -> first);
         });
     }
 
@@ -143,7 +143,7 @@ final class Reconfiguration {
                 // Notify the removed members too: they redirect processes that still use their addresses.
                 .thenCompose(next -> rounds.askAll(decided.places(), Request.of(Step.DESCRIBE, next))
                         // This call announces the new membership to a majority.
-                        .thenCompose(any -> finish(next)));
+                        .thenCompose(_ -> finish(next)));
     }
 
     private CompletableFuture<?> rewrite(Set<String> names) {

@@ -91,7 +91,7 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
 
     private <T> void persist(
             Supplier<CompletableFuture<T>> attempt, long began, int retries, CompletableFuture<T> result) {
-        var unused = attempt.get().whenComplete((value, failure) -> {
+        var _ = attempt.get().whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(value);
             } else if (!(failure instanceof Setback)) {

@@ -52,7 +52,7 @@ final class StoreNetwork implements Network, AutoCloseable {
      */
     String introduce(String address) {
         String place = place(address);
-        links.computeIfAbsent(place, any -> new Link(place, open(Locations.parse(address.strip()))));
+        links.computeIfAbsent(place, _ -> new Link(place, open(Locations.parse(address.strip()))));
         return place;
     }
 
@@ -88,7 +88,7 @@ final class StoreNetwork implements Network, AutoCloseable {
         forgetFormer(request.membership());
         try {
             checkOpen();
-            links.computeIfAbsent(place, any -> new Link(place, open(Locations.parse(place))))
+            links.computeIfAbsent(place, _ -> new Link(place, open(Locations.parse(place))))
                     .send(request, replies);
         } catch (IllegalArgumentException | QuorumException e) {
             replies.accept(Reply.failed(String.valueOf(e.getMessage())));

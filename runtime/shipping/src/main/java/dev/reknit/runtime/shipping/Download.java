@@ -108,7 +108,7 @@ final class Download {
                 // Stop at the damage. The states before it are still readable.
             }
             if (!tails.isEmpty()) {
-                Manifest index = found.get(found.size() - 1);
+                Manifest index = found.getLast();
                 found.add(index.with(tails));
             }
         }

@@ -80,7 +80,7 @@ final class FileAssembly implements AutoCloseable {
             long at = 0;
             for (Extent each : wanted.extents()) {
                 if (file == null || (!extentsBefore.contains(each) && !each.isIn(file, at))) {
-                    byObject.computeIfAbsent(each.object(), any -> new ArrayList<>())
+                    byObject.computeIfAbsent(each.object(), _ -> new ArrayList<>())
                             .add(new Write(target, at, each));
                     target.missing++;
                 }
@@ -97,7 +97,7 @@ final class FileAssembly implements AutoCloseable {
             List<Write> window = new ArrayList<>();
             for (long bytes = 0; bytes < WINDOW_BYTES && objects.hasNext(); ) {
                 window.addAll(objects.next());
-                bytes += window.get(window.size() - 1).extent.objectBytes();
+                bytes += window.getLast().extent.objectBytes();
             }
             // Prefetch the objects into the download's cache.
             Parallel.map(

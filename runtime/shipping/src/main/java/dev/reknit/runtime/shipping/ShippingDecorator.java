@@ -37,7 +37,7 @@ public final class ShippingDecorator implements StoreDecorator {
         StoreSettings settings = settings(own);
         if (settings != null) {
             withAddress(settings, SiteAddress::resolve);
-            ShippingSettings unused = ShippingSettings.of(settings, own);
+            ShippingSettings _ = ShippingSettings.of(settings, own);
         }
     }
 

@@ -79,7 +79,7 @@ final class SiteFile extends ReadFile {
         long start = position - position % BLOCK;
         if (start == lastBlock + BLOCK) {
             for (long at = start; at < Math.min(size, start + (long) Parallel.TRANSFERS * BLOCK); at += BLOCK) {
-                var unused = fetch(block(at));
+                var _ = fetch(block(at));
             }
         }
         lastBlock = start;

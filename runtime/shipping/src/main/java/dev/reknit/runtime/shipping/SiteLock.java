@@ -52,7 +52,7 @@ final class SiteLock implements AutoCloseable {
             }
             for (String each : others) {
                 String state = each + Arrays.toString(site.read(each + BEATS));
-                if (clock.nanoTime() - firstSeen.computeIfAbsent(state, any -> clock.nanoTime()) > STALE_NANOS) {
+                if (clock.nanoTime() - firstSeen.computeIfAbsent(state, _ -> clock.nanoTime()) > STALE_NANOS) {
                     remove(site, each);
                 } else if (clock.nanoTime() - began >= timeout.toNanos()) {
                     byte[] holder = site.read(each);

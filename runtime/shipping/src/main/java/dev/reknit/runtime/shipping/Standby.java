@@ -478,7 +478,7 @@ public final class Standby implements AutoCloseable {
             Manifest manifest = fetchNewest(scratch);
             check.accept(scratch);
             String probe = Site.unfinished("drill");
-            boolean unused = site.create(probe, new byte[1]);
+            boolean _ = site.create(probe, new byte[1]);
             site.delete(probe);
             Terms.Guard guard = guard();
             if (guard.exists()) {

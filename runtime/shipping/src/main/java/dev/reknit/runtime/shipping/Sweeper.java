@@ -179,7 +179,7 @@ final class Sweeper {
 
     /** Selects the generations to keep; see the class comment. None from before an erasure is kept. */
     private List<Summary> retained(List<Summary> oldestFirst, long now) {
-        Summary current = oldestFirst.get(oldestFirst.size() - 1);
+        Summary current = oldestFirst.getLast();
         List<Summary> kept = new ArrayList<>();
         Set<List<Object>> seenQuarters = new HashSet<>();
         for (int i = 0; i < oldestFirst.size() - 1 && graceMillis > 0; i++) {

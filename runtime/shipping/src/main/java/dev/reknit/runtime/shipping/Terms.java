@@ -143,7 +143,7 @@ final class Terms {
 
     /** Records the journal position up to which a takeover or a restored store has the data of the former primary. */
     void cut(long token, long position) throws IOException {
-        boolean unused = site.create(CUT + token, Checksummed.write(out -> out.writeLong(position)));
+        boolean _ = site.create(CUT + token, Checksummed.write(out -> out.writeLong(position)));
     }
 
     /** Returns the position recorded by the first takeover after a term; -1 if none has finished. */

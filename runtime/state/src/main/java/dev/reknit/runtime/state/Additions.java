@@ -126,7 +126,7 @@ public final class Additions {
     }
 
     private void noteRemoved(int old) {
-        removed.computeIfAbsent(before.keys[old], any -> new ArrayList<>(1)).add(before.value(old));
+        removed.computeIfAbsent(before.keys[old], _ -> new ArrayList<>(1)).add(before.value(old));
     }
 
     /**
@@ -143,7 +143,7 @@ public final class Additions {
                     to.mapped(key, now.value(at));
                 }
             } else {
-                Object oldValue = oldValues.remove(oldValues.size() - 1); // Each removal explains only one addition.
+                Object oldValue = oldValues.removeLast(); // Each removal explains only one addition.
                 if (oldValue != now.value(at)) {
                     to.mapped(key, now.value(at));
                 }

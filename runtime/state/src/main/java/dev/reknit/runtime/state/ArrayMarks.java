@@ -331,7 +331,7 @@ public final class ArrayMarks {
      */
     void copyOverBudget() {
         while (!overBudget.isEmpty()) {
-            ArrayLog.logWhole(overBudget.remove(overBudget.size() - 1), log);
+            ArrayLog.logWhole(overBudget.removeLast(), log);
         }
     }
 

@@ -20,7 +20,7 @@ final class AtomicThreads {
 
     /** Notes that this thread begins an atomic call, or ends it if the argument is false. */
     static void count(boolean begins) {
-        int unused = (int) COUNTER.getAndAdd(CALLS, index(), begins ? 1 : -1);
+        int _ = (int) COUNTER.getAndAdd(CALLS, index(), begins ? 1 : -1);
     }
 
     /** Returns false if this thread is in no atomic call. A plain read suffices for the thread's own write. */

@@ -656,7 +656,7 @@ public abstract class ChangeTracker {
 
     /** Unregisters this tracker, so that other trackers may claim its objects. */
     public final void retire() {
-        BY_ID.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
+        BY_ID.computeIfPresent(id, (_, known) -> known.refersTo(this) ? null : known);
     }
 
     /**

@@ -218,7 +218,7 @@ record CheckpointPlan(
 
     /** Returns the plan for a scope that has no receiver, but still tests results by the predicates of one. */
     CheckpointPlan detachedFrom(@Nullable Object self) {
-        ResultTest ofSelf = (none, result) -> rejects.test(self, result);
+        ResultTest ofSelf = (_, result) -> rejects.test(self, result);
         return new CheckpointPlan(
                 method,
                 rollsBackOn,

@@ -133,7 +133,7 @@ public final class InstanceLock extends ReentrantLock {
             InstanceLock lock = tracked.reknit$lock();
             return lock != null ? lock : create(tracked);
         }
-        return UntrackedLocks.CACHE.get(object, any -> new InstanceLock());
+        return UntrackedLocks.CACHE.get(object, _ -> new InstanceLock());
     }
 
     private static InstanceLock create(Tracked object) {

@@ -95,7 +95,7 @@ public final class LockWait {
 
     private void enterInTransaction(HeldLocks unit) {
         try {
-            boolean unused = await(owner -> false); // A transaction may roll back later, so it needs the lock.
+            boolean _ = await(owner -> false); // A transaction may roll back later, so it needs the lock.
             unit.waited(clock.nanoTime() - began);
         } catch (FaultToleranceException refused) {
             unit.waitedInVain(clock.nanoTime() - began, refused);

@@ -44,7 +44,7 @@ final class Orphans {
         Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
         Environment environment = Environment.current();
         if (environment
-                .part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()))
+                .part(Reported.class, _ -> new Reported(ConcurrentHashMap.newKeySet()))
                 .classes()
                 .add(type.getName())) {
             environment.publish(StoreCode.CHANGE_AFTER_COLLECTION.at(type.getName()));

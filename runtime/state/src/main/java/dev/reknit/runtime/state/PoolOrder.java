@@ -46,7 +46,7 @@ public final class PoolOrder {
 
     /** Returns the instance that belongs to an environment. */
     public static PoolOrder of(Environment environment) {
-        return environment.part(PoolOrder.class, unused -> new PoolOrder());
+        return environment.part(PoolOrder.class, _ -> new PoolOrder());
     }
 
     /** Adds a pool. Its connections are reserved after those of all pools added earlier. */

@@ -132,7 +132,7 @@ public final class Rollback {
             return;
         }
         Class<?> type = object instanceof TrackedCollection ? object.getClass().getSuperclass() : object.getClass();
-        conflicts.computeIfAbsent(object, any -> {
+        conflicts.computeIfAbsent(object, _ -> {
             Object receiver = log.scopes().innermost().receiver();
             ObjectPath path = receiver != null && conflicts.size() < RestoreFailure.MAX_LISTED
                     ? PathSearch.findByFields(receiver, object)
@@ -286,7 +286,7 @@ public final class Rollback {
     /** Runs the tasks of {@link #logAgain}, starting with that of the oldest entry. */
     void runLogAgainTasks() {
         while (!logAgainTasks.isEmpty()) {
-            logAgainTasks.remove(logAgainTasks.size() - 1).run();
+            logAgainTasks.removeLast().run();
         }
     }
 

@@ -122,7 +122,7 @@ public final class ScopeSlot {
     private static void setFlag() {
         int flag = flagIndex(Thread.currentThread());
         if (FLAGS[flag] == CLEAR) {
-            boolean unused = FLAG.compareAndSet(FLAGS, flag, CLEAR, SET);
+            boolean _ = FLAG.compareAndSet(FLAGS, flag, CLEAR, SET);
         }
     }
 
@@ -152,7 +152,7 @@ public final class ScopeSlot {
         if (log == null && slot.patience > 0) {
             slot.patience--;
             if (slot.patience == 0) {
-                boolean unused = FLAG.compareAndSet(FLAGS, flagIndex(thread), SET, CLEAR);
+                boolean _ = FLAG.compareAndSet(FLAGS, flagIndex(thread), SET, CLEAR);
             }
         }
         return log;

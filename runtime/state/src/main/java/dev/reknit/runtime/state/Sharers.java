@@ -28,7 +28,7 @@ final class Sharers {
     private Sharers() {}
 
     static void add(Object object, long trackerId, long claim) {
-        Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, any -> new HashMap<>(2)));
+        Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, _ -> new HashMap<>(2)));
         if (claims.put(trackerId, claim) == null && Integer.bitCount(claims.size()) == 1) {
             // Drop the claims of change trackers that are no longer open, since an object may outlive many trackers.
             // Doing so only when the size is a power of two spreads the cost.
@@ -67,7 +67,7 @@ final class Sharers {
             if (tracker != null) {
                 open.add(tracker);
             } else {
-                boolean unused = remove(object, id);
+                boolean _ = remove(object, id);
             }
         }
         return open;

@@ -209,7 +209,7 @@ public abstract class StateParts {
             candidates =
                     Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
         }
-        return Objects.requireNonNull(candidates.get(object, any -> new Candidate()));
+        return Objects.requireNonNull(candidates.get(object, _ -> new Candidate()));
     }
 
     // ---- missed changes

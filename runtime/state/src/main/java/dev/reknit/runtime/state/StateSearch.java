@@ -53,7 +53,7 @@ final class StateSearch {
 
     /** Returns the list to which the caller adds the old values of an object. */
     List<@Nullable Object> oldValuesOf(Object changed) {
-        return oldValues.computeIfAbsent(changed, any -> new ArrayList<>());
+        return oldValues.computeIfAbsent(changed, _ -> new ArrayList<>());
     }
 
     /**

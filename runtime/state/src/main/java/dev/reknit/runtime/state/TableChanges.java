@@ -64,7 +64,7 @@ final class TableChanges {
 
     private Use of(KeyedTable table) {
 
-        return uses.computeIfAbsent(table.collection(), any -> new Use(table));
+        return uses.computeIfAbsent(table.collection(), _ -> new Use(table));
     }
 
     private @Nullable Use find(@Nullable Object collection) {
@@ -202,7 +202,7 @@ final class TableChanges {
     /** Ends a rollback, and reports the tables that could not be restored, as when two keys are equal now. */
     void finish(List<RestoreFailure> failures, boolean handsOver, UndoLog log) {
         while (!deferred.isEmpty()) {
-            Use use = deferred.remove(deferred.size() - 1);
+            Use use = deferred.removeLast();
             SavedContents<?, ?> copy = Objects.requireNonNull(use.copy);
             boolean isRefilled = use.isRefilled;
             use.copy = null;
@@ -245,7 +245,7 @@ final class TableChanges {
                 log.tableChanges().defer(use, copy);
             }
             use.isInDoubt |= this == IN_DOUBT;
-            TableDraft unused = log.tableChanges().draft(use.table);
+            TableDraft _ = log.tableChanges().draft(use.table);
         }
 
         @Override

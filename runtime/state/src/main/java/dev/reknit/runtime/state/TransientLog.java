@@ -50,7 +50,7 @@ public final class TransientLog {
     /** Called before code that logs nothing writes a transient field. */
     public static void assigning(@Nullable Object holder, String name) {
         if (holder instanceof Tracked tracked) {
-            int unused = tracked.reknit$assigned(name, thisThread());
+            int _ = tracked.reknit$assigned(name, thisThread());
         }
     }
 
@@ -127,7 +127,7 @@ public final class TransientLog {
             if (holder instanceof Tracked tracked) {
                 int last = tracked.reknit$assigned(name, formerWriter);
                 if (isOtherThread(last) && ThreadWrites.hasUseBarriers(declarer)) {
-                    int unused = tracked.reknit$assigned(name, last);
+                    int _ = tracked.reknit$assigned(name, last);
                     return true;
                 }
             }

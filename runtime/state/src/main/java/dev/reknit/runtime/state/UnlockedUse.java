@@ -68,7 +68,7 @@ public final class UnlockedUse {
     /** Adds a part, before it is copied. */
     public void add(Object part) {
         synchronized (usersByPart) {
-            Users users = usersByPart.computeIfAbsent(part, any -> new Users());
+            Users users = usersByPart.computeIfAbsent(part, _ -> new Users());
             users.count++;
             users.areConcurrent |= users.firstThread != Thread.currentThread();
             parts.add(part);

@@ -81,7 +81,7 @@ public final class BackupFileReader implements AutoCloseable {
 
     /** Throws if the file is encrypted with a key that the given provider does not supply. */
     public void checkKey(@Nullable KeyProvider keys) {
-        FileCipher unused = new StoreEncryption(keys).cipher(header);
+        FileCipher _ = new StoreEncryption(keys).cipher(header);
     }
 
     /** Reads the last record. The buffer is valid until the next read. */

@@ -227,7 +227,7 @@ final class FolderAccess implements DirectAccess {
             RecordCursor cursor = pool.take();
             if (segmentBytes <= bufferBytesLeft) {
                 try {
-                    int unused = cursor.load(0, segmentBytes, segmentBytes);
+                    int _ = cursor.load(0, segmentBytes, segmentBytes);
                 } finally {
                     cursor.close(); // This closes only the file. The cursor then reads from its buffer.
                 }

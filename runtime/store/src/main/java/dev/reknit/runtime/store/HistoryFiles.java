@@ -34,7 +34,7 @@ final class HistoryFiles {
             file.read(0, bytes);
         }
         try {
-            var unused = Checksummed.read(bytes.array(), name);
+            var _ = Checksummed.read(bytes.array(), name);
             return bytes.array();
         } catch (IOException damaged) {
             return null;

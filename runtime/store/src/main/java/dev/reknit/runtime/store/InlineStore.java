@@ -139,7 +139,7 @@ public final class InlineStore implements Store {
 
     private synchronized void commitLater(long nanos) {
         if (!isTimerScheduled && !closed && !failure.isSet()) {
-            var unused = Daemons.schedule(SystemTime.INSTANCE, nanos, this::timerElapsed);
+            var _ = Daemons.schedule(SystemTime.INSTANCE, nanos, this::timerElapsed);
             isTimerScheduled = true;
         }
     }

@@ -84,7 +84,7 @@ public final class IoThread extends Thread {
         protected void beforeExecute(Thread thread, Runnable task) {
             ((IoThread) thread).idle(false);
             // Clears an interrupt that arrived while the thread was idle.
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
 
         @Override

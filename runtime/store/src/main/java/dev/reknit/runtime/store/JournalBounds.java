@@ -97,7 +97,7 @@ final class JournalBounds {
         if (segments.isEmpty() ? oldest < newest : segments.get(0) > oldest) {
             flaws.add(missing(oldest, "oldest", names));
         }
-        if (segments.isEmpty() || segments.get(segments.size() - 1) < newest) {
+        if (segments.isEmpty() || segments.getLast() < newest) {
             flaws.add(missing(newest, "newest", names));
         }
         return flaws;
@@ -117,7 +117,7 @@ final class JournalBounds {
             delete(folder);
             return new JournalBounds(folder, null);
         }
-        Range actual = new Range(segments.get(0), segments.get(segments.size() - 1));
+        Range actual = new Range(segments.get(0), segments.getLast());
         List<String> names = in(folder);
         if (!names.equals(List.of(actual.file()))) {
             if (!names.contains(actual.file())) {

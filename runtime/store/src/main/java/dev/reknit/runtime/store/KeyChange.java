@@ -26,7 +26,7 @@ final class KeyChange {
     static SortedMap<String, List<String>> filesByKey(Folder folder) throws IOException {
         SortedMap<String, List<String>> files = new TreeMap<>();
         for (FileHeader each : headers(folder)) {
-            files.computeIfAbsent(each.key(), any -> new ArrayList<>()).add(each.file());
+            files.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each.file());
         }
         return files;
     }

@@ -121,7 +121,7 @@ final class PinnedFolder extends ReadFolder {
     /** Moves {@link #end} past the valid records of the newest segment, from where the last attempt has left it. */
     private void advanceEnd() throws IOException {
         List<Long> segments = Segments.in(this);
-        long last = segments.isEmpty() ? NO_SEGMENT : segments.get(segments.size() - 1);
+        long last = segments.isEmpty() ? NO_SEGMENT : segments.getLast();
         if (last != newest) {
             newest = last;
             end = FileHeader.BYTES;

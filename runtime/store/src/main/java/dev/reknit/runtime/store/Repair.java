@@ -227,8 +227,7 @@ public final class Repair {
      */
     private void startOver(List<SegmentScan> replaced, long next) throws IOException {
         // The new segment may get the name of the last old one, which is then copied instead of renamed.
-        boolean overwritesLast =
-                !replaced.isEmpty() && replaced.get(replaced.size() - 1).first() == next;
+        boolean overwritesLast = !replaced.isEmpty() && replaced.getLast().first() == next;
         if (overwritesLast) {
             String name = Segments.name(next);
             try (DataFile file = folder.open(name)) {

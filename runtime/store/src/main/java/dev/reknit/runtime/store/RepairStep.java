@@ -34,7 +34,7 @@ record RepairStep(Kind kind, List<SegmentScan> afterDamage, List<SegmentScan> ta
             damaged++;
         }
         long first = segments.isEmpty() ? 1 : segments.get(0).first();
-        long last = segments.isEmpty() ? 0 : segments.get(segments.size() - 1).next() - 1;
+        long last = segments.isEmpty() ? 0 : segments.getLast().next() - 1;
         if (damaged == segments.size()) {
             return last >= reach
                     ? new RepairStep(Kind.NOTHING, List.of(), List.of(), first, last)

@@ -85,7 +85,7 @@ final class SegmentErasure {
                 DataFile copy = folder.create(TEMPORARY)) {
             copy.write(0, header.bytes());
             written = FileHeader.BYTES;
-            boolean unused = applyEraser(file, copy);
+            boolean _ = applyEraser(file, copy);
             flush(copy);
             Segments.zero(copy, written, header.extent());
             copy.force();

@@ -50,7 +50,7 @@ public final class SharedFiles {
 
     /** As {@link Folder#sync}. */
     public static void sync(Path folder) throws IOException {
-        boolean unused = DiskFolder.sync(folder);
+        boolean _ = DiskFolder.sync(folder);
     }
 
     /** Returns the contents of a file, or null if it does not exist. */

@@ -64,7 +64,7 @@ final class SnapshotBlocks implements DirectAccess.Output, AutoCloseable {
     /** Adds a record whose data is already encoded, and returns its offset in the file. */
     long add(int type, int form, ByteBuffer data) {
         long at = end + filling.bytes();
-        long unused = filling.add(type, form, buffer -> buffer.put(data.duplicate()));
+        long _ = filling.add(type, form, buffer -> buffer.put(data.duplicate()));
         if (filling.bytes() >= BLOCK) {
             writeBehind();
         }
@@ -151,7 +151,7 @@ final class SnapshotBlocks implements DirectAccess.Output, AutoCloseable {
 
     private static void await(@Nullable FutureTask<Boolean> begun) {
         try {
-            boolean unused = begun == null || IoThread.await(begun);
+            boolean _ = begun == null || IoThread.await(begun);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

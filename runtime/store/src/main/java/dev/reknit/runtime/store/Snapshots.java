@@ -49,7 +49,7 @@ public final class Snapshots {
             SnapshotFile.deleteTemporary(folder);
             folder.sync(); // A process may have crashed before it made the name of its last snapshot durable.
             List<Long> numbers = numbers(folder);
-            return new Snapshots(folder, form, numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1));
+            return new Snapshots(folder, form, numbers.isEmpty() ? 0 : numbers.getLast());
         } catch (IOException e) {
             throw new StoreException("Cannot open the snapshots in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }

@@ -22,6 +22,6 @@ final class SpareBuffers {
 
     /** Offers a buffer that is no longer used. */
     static void give(ByteBuffer buffer) {
-        boolean unused = buffer.capacity() <= MAX_BYTES && SPARE.offer(buffer);
+        boolean _ = buffer.capacity() <= MAX_BYTES && SPARE.offer(buffer);
     }
 }

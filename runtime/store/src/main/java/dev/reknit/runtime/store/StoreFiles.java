@@ -88,9 +88,7 @@ public final class StoreFiles {
                 parts.add(copyIfChanged(folder, Snapshot.file(each), /* last= */ null, /* next= */ 0, taken, taker));
             }
             List<Long> segmentStarts = Segments.in(folder);
-            SegmentScan last = segmentStarts.isEmpty()
-                    ? null
-                    : StoreCopy.scanNewest(folder, segmentStarts.get(segmentStarts.size() - 1));
+            SegmentScan last = segmentStarts.isEmpty() ? null : StoreCopy.scanNewest(folder, segmentStarts.getLast());
             if (!Snapshots.numbers(folder).equals(snapshots)) {
                 return null;
             }
@@ -222,7 +220,7 @@ public final class StoreFiles {
         List<Long> segmentStarts = Segments.in(folder);
         SegmentScan last = segmentStarts.isEmpty()
                 ? null
-                : SegmentScan.of(folder, segmentStarts.get(segmentStarts.size() - 1), 0, RecordSelection.NOTHING);
+                : SegmentScan.of(folder, segmentStarts.getLast(), 0, RecordSelection.NOTHING);
         return last != null && last.next() > last.first() && last.closed();
     }
 

@@ -24,7 +24,7 @@ public record StoreRedirection(
     List<Setting> apply(String name, Map<String, Setting> configured) {
         Map<String, Setting> visible = TestSettings.of(configured, isOfTest);
         if (TestSettings.hasLocation(visible) && !isFree.test(name, visible)) {
-            visible = TestSettings.of(configured, any -> false);
+            visible = TestSettings.of(configured, _ -> false);
         }
         if (!TestSettings.hasLocation(visible)) {
             // These belong to the application's data, and its keys may not exist where the test runs.

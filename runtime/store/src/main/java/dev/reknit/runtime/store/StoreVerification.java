@@ -104,7 +104,7 @@ public record StoreVerification(long first, long last, List<Snapshot> snapshots,
                     0,
                     "there is no journal at all, and a checkpoint is at position " + promised + gone);
         }
-        SegmentScan end = scans.get(scans.size() - 1);
+        SegmentScan end = scans.getLast();
         return Flaw.damaged(
                 end.name(),
                 end.end(),

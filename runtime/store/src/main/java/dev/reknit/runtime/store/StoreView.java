@@ -160,7 +160,7 @@ public final class StoreView implements Store {
         try {
             for (long first : segmentStarts) {
                 Long following = segmentStarts.higher(first);
-                SegmentScan unused = SegmentScan.of(
+                SegmentScan _ = SegmentScan.of(
                         folder, first, following == null ? 0 : following, new RecordSelection(first, reader, secrets));
             }
         } catch (IOException e) {

@@ -99,7 +99,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     /** The stores of an environment. */
     public static Stores of(Environment environment) {
-        StoreClosings unused = StoreClosings.of(environment); // The factory of a part must not create another part.
+        StoreClosings _ = StoreClosings.of(environment); // The factory of a part must not create another part.
         return environment.part(Stores.class, Stores::new);
     }
 
@@ -264,7 +264,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                 known.get().close();
                 throw settings.refused(JOIN, "a cluster cannot commit with a database. Remove the property");
             }
-            known.ifPresent(any -> joinsByName.put(name, false));
+            known.ifPresent(_ -> joinsByName.put(name, false));
             replicated.put(name, known); // No addHook: a replicated store registers its own shutdown hook.
         }
         return known.orElse(null);
@@ -280,7 +280,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public Store add(String name, String objectStoreName, Store store, @Nullable ClassLoader loader) {
         OnFailure onFailure = sharedOnFailure.computeIfAbsent(
-                name, any -> settings(name, loader).choice(ON_FAILURE, OnFailure.FAIL));
+                name, _ -> settings(name, loader).choice(ON_FAILURE, OnFailure.FAIL));
         NamedStore named = new NamedStore(objectStoreName, store, onFailure, environment);
         synchronized (this) {
             return register(objectStoreName, named);

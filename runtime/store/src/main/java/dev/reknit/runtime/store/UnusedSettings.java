@@ -66,7 +66,7 @@ final class UnusedSettings {
             dropKnown();
             if (!keys.isEmpty() && !isScheduled && environment == Environment.system()) {
                 isScheduled = true;
-                var unused = SystemTime.scheduleUpkeep(environment.scheduler(), DELAY_NANOS, this::report);
+                var _ = SystemTime.scheduleUpkeep(environment.scheduler(), DELAY_NANOS, this::report);
             }
         }
         if (!hasSettings) {

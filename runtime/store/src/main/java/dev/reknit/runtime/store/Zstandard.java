@@ -25,7 +25,7 @@ final class Zstandard {
 
     private static @Nullable Throwable load() {
         try {
-            byte[] unused = Library.compress(new byte[1], 0);
+            byte[] _ = Library.compress(new byte[1], 0);
             return null;
         } catch (LinkageError | RuntimeException missing) {
             return missing;

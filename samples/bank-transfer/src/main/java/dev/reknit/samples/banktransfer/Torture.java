@@ -61,7 +61,7 @@ final class Torture {
                 }
             } finally {
                 process.destroyForcibly();
-                int unused = process.waitFor();
+                int _ = process.waitFor();
             }
         }
         out.println(acknowledged + " transfers acknowledged, none missing, and the sum is right.");

@@ -20,7 +20,7 @@ public final class OrderBook {
     public void offer(long number, long price, int amount) {
         Order order = new Order(number, price, amount);
         orders.put(number, order);
-        levels.computeIfAbsent(price, any -> new ArrayDeque<>()).add(order);
+        levels.computeIfAbsent(price, _ -> new ArrayDeque<>()).add(order);
     }
 
     /**

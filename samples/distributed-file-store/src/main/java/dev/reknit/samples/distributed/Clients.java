@@ -32,7 +32,7 @@ final class Clients {
 
     void start() {
         for (int i = 0; i < CLIENTS; i++) {
-            var unused = threads.submit(() -> {
+            var _ = threads.submit(() -> {
                 while (true) {
                     putAndRead(numbers.incrementAndGet());
                     Thread.sleep(PAUSE_MILLIS);

@@ -30,7 +30,7 @@ public final class BrokerProcess {
         ActiveMQServer server = ActiveMQServers.newActiveMQServer(configuration, true);
         server.start();
         System.out.println(server.getRemotingService().getAcceptor("shop").getActualPort());
-        byte[] unused = System.in.readAllBytes();
+        byte[] _ = System.in.readAllBytes();
         System.exit(0);
     }
 }

@@ -48,6 +48,6 @@ final class Child {
 
     /** Sends SIGKILL, and waits until the process has ended. */
     void kill() {
-        Process unused = process.destroyForcibly().onExit().join();
+        Process _ = process.destroyForcibly().onExit().join();
     }
 }

@@ -68,7 +68,7 @@ final class Deployment implements AutoCloseable {
     void crashBroker() throws IOException {
         broker.kill();
         broker = startBroker(folder, brokerPort);
-        String unused = broker.readLine();
+        String _ = broker.readLine();
     }
 
     @Override

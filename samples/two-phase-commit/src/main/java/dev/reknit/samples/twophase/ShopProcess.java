@@ -46,7 +46,7 @@ public final class ShopProcess {
 
     private void run(Path log, String ordersUrl, String paymentsUrl, String brokerUrl) throws Exception {
         Resources resources = new Resources(log, ordersUrl, paymentsUrl, brokerUrl, new Steps(this::reached));
-        int unused = resources.recover();
+        int _ = resources.recover();
         createTable(resources.orders());
         createTable(resources.payments());
         Stock stock = new Stock();
@@ -89,7 +89,7 @@ public final class ShopProcess {
             pause = null;
             System.out.println("paused");
             try {
-                String unused = commands.readLine();
+                String _ = commands.readLine();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

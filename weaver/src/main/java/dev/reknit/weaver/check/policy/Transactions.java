@@ -125,7 +125,7 @@ public final class Transactions {
      * because the starter gives each attempt its own transaction.
      */
     static Optional<String> aroundAllAttempts(AnnotationUse annotationUse) {
-        return writing(annotationUse, annotationUse.guarded()).filter(any -> !annotationUse.hasStarter());
+        return writing(annotationUse, annotationUse.guarded()).filter(_ -> !annotationUse.hasStarter());
     }
 
     /** Returns whether the guarded method is declared to run in a read-only transaction. */

@@ -66,7 +66,7 @@ final class SaltedOrder {
     }
 
     private Set<String> saltedFields(String type) {
-        return saltedFields.computeIfAbsent(type, any -> {
+        return saltedFields.computeIfAbsent(type, _ -> {
             Set<String> fields = new HashSet<>();
             Assignments.Listener listener = (field, isStatic, salted) -> {
                 if (salted) {

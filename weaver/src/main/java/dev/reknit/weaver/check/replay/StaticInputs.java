@@ -104,7 +104,7 @@ final class StaticInputs {
     private @Nullable String unrecordedGenerator(Use use) {
         if (!use.isField()) {
             return Unrecorded.source(use.owner(), use.name(), use.descriptor())
-                    .filter(any -> use.owner().contains("Random"))
+                    .filter(_ -> use.owner().contains("Random"))
                     .orElse(null);
         }
         return GENERATORS.contains(use.descriptor()) && isChangingStatic(use)

@@ -75,7 +75,7 @@ final class BoundFields extends MethodVisitor {
     }
 
     private Value pop() {
-        return stack.isEmpty() ? OTHER : stack.remove(stack.size() - 1);
+        return stack.isEmpty() ? OTHER : stack.removeLast();
     }
 
     /** Pops the arguments of a call, and returns one that refers to a field's object, if there is one. */
@@ -122,7 +122,7 @@ final class BoundFields extends MethodVisitor {
 
     private void popReceiver(int fieldOpcode) {
         if (fieldOpcode == Opcodes.GETFIELD || fieldOpcode == Opcodes.PUTFIELD) {
-            Value unused = pop();
+            Value _ = pop();
         }
     }
 
@@ -163,7 +163,7 @@ final class BoundFields extends MethodVisitor {
             Value top = pop();
             stack.addAll(List.of(top, top));
         } else if (opcode == Opcodes.POP) {
-            Value unused = pop();
+            Value _ = pop();
         } else if (opcode >= Opcodes.ACONST_NULL && opcode <= Opcodes.DCONST_1) { // a constant
             stack.add(OTHER);
         } else {

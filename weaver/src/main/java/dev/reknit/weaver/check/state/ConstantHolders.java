@@ -37,7 +37,7 @@ public final class ConstantHolders {
                 .map(name -> 'L' + name + ';')
                 .collect(Collectors.toSet());
         return candidates.stream()
-                .filter(any -> !descriptors.isEmpty())
+                .filter(_ -> !descriptors.isEmpty())
                 .sorted()
                 .flatMap(each -> index.find(each).stream())
                 .filter(holder -> NamedConstants.of(holder)

@@ -46,7 +46,7 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
         Set<String> names = new TreeSet<>();
         for (ClassModel each : index.withSuperclasses(type)) {
             if (!RawClassFile.isPlatform(each.name())) {
-                InputDerivedFields unused = read(each, index, names);
+                InputDerivedFields _ = read(each, index, names);
             }
         }
         return names;
@@ -174,7 +174,7 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
                 if (isContainer) {
                     found.containers.add(name);
                 }
-                ofFields.computeIfAbsent(name, any -> new BitSet()).or(endStatement());
+                ofFields.computeIfAbsent(name, _ -> new BitSet()).or(endStatement());
             } else if (opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) {
                 endWithoutValue();
             }
@@ -193,7 +193,7 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
                 isContainer = createsObject && owner.startsWith("java/util/") && !owner.equals("java/util/Locale");
             }
             if (name.equals("<init>") && !createsObject) {
-                BitSet unused = endStatement();
+                BitSet _ = endStatement();
             } else if (descriptor.endsWith(")V") && !createsObject && !name.startsWith("checkNotNullExpression")) {
                 endWithoutValue();
             }
@@ -249,7 +249,7 @@ public record InputDerivedFields(Set<String> all, Set<String> containers) {
 
         private void endWithoutValue() {
             hasGeneratedAnywhere |= read.get(GENERATOR);
-            BitSet unused = endStatement();
+            BitSet _ = endStatement();
         }
 
         /** Begins another statement, and returns the inputs of the one that has ended. */

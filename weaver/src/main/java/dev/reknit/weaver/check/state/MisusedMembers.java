@@ -93,7 +93,7 @@ public record MisusedMembers(AnnotationUse at, StateWrites writes, Problems prob
                 String kind = Type.getType(pool.descriptor()).getInternalName();
                 pool
                         .annotation(Marks.REDUNDANT)
-                        .filter(any -> !at.index().ephemerals().includes(kind))
+                        .filter(_ -> !at.index().ephemerals().includes(kind))
                         .stream()
                         .flatMap(each ->
                                 sources(declarer, String.valueOf(each.values().get("from")), kind))

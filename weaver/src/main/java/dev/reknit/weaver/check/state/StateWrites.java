@@ -128,7 +128,7 @@ public final class StateWrites {
             return path;
         }
         List<Access> body = accessesOf(member);
-        String rest = body.isEmpty() ? null : pathOfResult(body.get(body.size() - 1), examinedGetters);
+        String rest = body.isEmpty() ? null : pathOfResult(body.getLast(), examinedGetters);
         return rest == null ? null : path + rest;
     }
 

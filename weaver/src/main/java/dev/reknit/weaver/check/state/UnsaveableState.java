@@ -64,7 +64,7 @@ final class UnsaveableState extends MethodVisitor {
     static Set<String> saveableOnlyIfWoven(ClassModel type, ClassIndex index) {
         Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
         // Without weaving, no lambda can be saved. Subtract the fields that weaving does not help either.
-        Set<String> fields = fieldsWithLambdas(type, index, /* isRecreated= */ any -> false);
+        Set<String> fields = fieldsWithLambdas(type, index, /* isRecreated= */ _ -> false);
         fields.removeAll(fieldsOf(type, /* isDurable= */ false, index));
         initializers.forEach((field, initializer) -> {
             if (initializer.createsPlainObject() || initializer.derivesClock()) {

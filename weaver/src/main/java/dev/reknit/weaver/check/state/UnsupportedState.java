@@ -35,7 +35,7 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
         }
         StateWalk walk = StateWalk.saved(durable.types());
         walk.object(durable.type());
-        var unused = walk.obstacles(); // Runs the search. The checks of the state report its obstacles.
+        var _ = walk.obstacles(); // Runs the search. The checks of the state report its obstacles.
         Set<String> alwaysFailing = new LinkedHashSet<>();
         Set<String> failingOnceSet = new LinkedHashSet<>();
         addTypesWithoutSerializer(durable, walk.report(), alwaysFailing, failingOnceSet);
@@ -130,8 +130,7 @@ public record UnsupportedState(List<String> alwaysFailing, List<String> failingO
             return null;
         }
         List<ClassModel> classes = index.withSuperclasses(value);
-        String jdkSuperclass =
-                Display.dotted(String.valueOf(classes.get(classes.size() - 1).superName()));
+        String jdkSuperclass = Display.dotted(String.valueOf(classes.getLast().superName()));
         boolean isCollection = new TypeVerdicts(new Types(index)).isContainer(value.name());
         String setTo = "is set to a " + value.binaryName();
         if (Remedies.isExtensible(jdkSuperclass) && !value.local()) {

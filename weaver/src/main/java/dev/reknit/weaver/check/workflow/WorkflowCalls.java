@@ -42,7 +42,7 @@ final class WorkflowCalls {
                 ? Optional.empty()
                 : targets.computeIfAbsent(
                         call,
-                        any -> supertypes(call.owner())
+                        _ -> supertypes(call.owner())
                                 .flatMap(
                                         type -> type
                                                 .method(call.name(), call.descriptor())

@@ -101,13 +101,12 @@ final class Batches {
     }
 
     private void send(Entry entry) {
-        var unused = log.apply(entry.leader, entry.command().encoded())
+        var _ = log.apply(entry.leader, entry.command().encoded())
                 .thenApply(bytes -> Answer.read(bytes).split(entry.calls.size()))
                 .whenComplete((answers, failure) -> {
                     for (int i = 0; i < entry.calls.size(); i++) {
                         CompletableFuture<Answer> own = entry.calls.get(i).answer;
-                        boolean ignored =
-                                failure == null ? own.complete(answers.get(i)) : own.completeExceptionally(failure);
+                        boolean _ = failure == null ? own.complete(answers.get(i)) : own.completeExceptionally(failure);
                     }
                     synchronized (this) {
                         inFlight.remove(entry);

@@ -211,7 +211,7 @@ public final class Calls {
         reads.awaitNewest("skip");
         for (Peer each : node.peers()) {
             try {
-                var unused = Futures.join(
+                var _ = Futures.join(
                         connections.ask(each, Request.UNMADE, to -> to.writeLong(index), settings.timeout()));
             } catch (RequestException no) {
                 throw RequestException.rejected("each member must confirm that it has not applied the call of entry "

@@ -43,7 +43,7 @@ public final class ClockExchange {
         this.connections = connections;
         this.monitor = monitor;
         this.wall = Environment.current()
-                .part(ClusterClock.Wall.class, any -> new ClusterClock.Wall(System::currentTimeMillis))
+                .part(ClusterClock.Wall.class, _ -> new ClusterClock.Wall(System::currentTimeMillis))
                 .millis();
         this.clock = new ClusterClock(wall, ClockExchange::monotonicMillis, state::millis);
     }
@@ -91,7 +91,7 @@ public final class ClockExchange {
 
     private void ask(Peer peer) {
         long sent = monotonicMillis();
-        var unused = connections
+        var _ = connections
                 .ask(peer, Request.CLOCK, to -> {}, settings.answerTimeout())
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {

@@ -78,7 +78,7 @@ public final class ClusterLeaseStore implements LeaseStore {
                     .limit(2)
                     .forEach(each -> release(each.taken().name(), each.token()));
             LeaseTable.Held before = table.find(HOLD + name);
-            var unused = after(
+            var _ = after(
                     name,
                     new Command.Take(
                             HOLD + name,

@@ -53,7 +53,7 @@ final class CommitIndex {
     }
 
     private void ask(Peer leader) {
-        var unused = connections
+        var _ = connections
                 .ask(leader, Request.COMMITTED, to -> {}, settings.answerTimeout())
                 .whenCompleteAsync(
                         (reply, failure) -> {

@@ -52,7 +52,7 @@ final class ForwardedCalls {
             if (result.isDone() || !accepted || !isWorking.getAsBoolean() || deadline - System.nanoTime() <= 0) {
                 end(Wire.NOTHING);
             } else {
-                var unused = result.copy()
+                var _ = result.copy()
                         .completeOnTimeout(Wire.NOTHING, CHECK_MILLIS, TimeUnit.MILLISECONDS)
                         .thenRun(() -> check(isWorking, deadline));
             }

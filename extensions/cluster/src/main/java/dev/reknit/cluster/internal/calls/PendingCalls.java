@@ -34,7 +34,7 @@ public final class PendingCalls implements StateListener {
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, Pending> waiting = new ConcurrentHashMap<>();
     private final ForwardedCalls forwarded = new ForwardedCalls();
-    private volatile Consumer<Command.Decide> proposals = any -> {};
+    private volatile Consumer<Command.Decide> proposals = _ -> {};
     private volatile boolean hasProposed;
     private volatile boolean stopping;
 
@@ -179,7 +179,7 @@ public final class PendingCalls implements StateListener {
     @Override
     public void decided(Call call, byte[] result) {
         Pending known = own(call);
-        boolean unused = known != null && result.length > 0 && known.made.complete(Made.encoded(result));
+        boolean _ = known != null && result.length > 0 && known.made.complete(Made.encoded(result));
         forwarded.end(call, result);
     }
 

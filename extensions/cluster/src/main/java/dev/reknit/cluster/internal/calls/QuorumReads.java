@@ -79,7 +79,7 @@ final class QuorumReads {
         } else {
             new Poll(answer, member.getRaftConf()).ask();
         }
-        var unused = answer.whenComplete((end, failure) -> startNext());
+        var _ = answer.whenComplete((end, failure) -> startNext());
     }
 
     private void startNext() {
@@ -108,7 +108,7 @@ final class QuorumReads {
 
         void ask() {
             for (RaftPeer each : members.getAllPeers()) {
-                var unused = connections
+                var _ = connections
                         .ask(Peer.of(each), Request.END, to -> {}, settings.answerTimeout())
                         .thenApply(bytes -> Wire.read(bytes, LogEnd::read))
                         .whenComplete((end, failure) -> answered(each.getId(), end));

@@ -78,7 +78,7 @@ public final class Membership {
     /** Sends the leader a single request to admit this member. */
     void apply(Peer leader) {
         Peer self = node.self();
-        var unused = Futures.join(
+        var _ = Futures.join(
                 self.isListener()
                         ? connections.ask(leader, Request.LISTEN, self::write, CHANGE)
                         : connections.ask(leader, Request.ADMIT, admission(self, false), CHANGE));
@@ -116,7 +116,7 @@ public final class Membership {
                     throw RequestException.retryable(
                             "member " + settings.self() + " has no leader. Use a member that reaches a majority");
                 }
-                var unused = Futures.join(connections.ask(leader, request, content, CHANGE));
+                var _ = Futures.join(connections.ask(leader, request, content, CHANGE));
                 return;
             } catch (RequestException no) {
                 if (no.isFinal()

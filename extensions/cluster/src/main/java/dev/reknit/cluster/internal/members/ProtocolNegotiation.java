@@ -42,7 +42,7 @@ public final class ProtocolNegotiation {
                 .sorted()
                 .toList();
         if (behind.isEmpty()) {
-            var unused = node.append(new Command.Upgrade(Protocol.NEWEST).encoded());
+            var _ = node.append(new Command.Upgrade(Protocol.NEWEST).encoded());
         } else if (state.hasCalls()) {
             monitor.reportProblem(ClusterCode.CLUSTER_UPGRADE_PENDING.with(behind));
         }

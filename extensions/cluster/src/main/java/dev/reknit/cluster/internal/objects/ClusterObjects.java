@@ -194,7 +194,7 @@ public final class ClusterObjects {
         } else if (object != null) {
             outcomes.awaitCallable(object, method);
         }
-        var unused = live(replica, method);
+        var _ = live(replica, method);
         object = state.find(replica.member());
         return object == null ? null : object.stuck();
     }
@@ -254,7 +254,7 @@ public final class ClusterObjects {
         byte[] constructed = replica.newState();
         if (constructed == null) {
             state.close(replica);
-            var unused = live(replica, method); // Throws, unless the object exists again.
+            var _ = live(replica, method); // Throws, unless the object exists again.
         }
         return constructed;
     }

@@ -48,7 +48,7 @@ public final class Compaction {
     }
 
     public void compactAll() {
-        compact(any -> true, false);
+        compact(_ -> true, false);
     }
 
     void compactPassive() {
@@ -58,7 +58,7 @@ public final class Compaction {
     /** Folds the calls of a passive object into its state, as far as a stand-in can execute them. */
     public void compact(ObjectState object) {
         if (state.test(object, ObjectState::needsCompaction)) {
-            var unused = stateOf(state.view(object));
+            var _ = stateOf(state.view(object));
         }
     }
 
@@ -73,7 +73,7 @@ public final class Compaction {
                 left.add(each);
             }
         }
-        boolean unused = transfers.copy(left, transfers.others(), ObjectState::needsCompaction);
+        boolean _ = transfers.copy(left, transfers.others(), ObjectState::needsCompaction);
     }
 
     /**
@@ -92,7 +92,7 @@ public final class Compaction {
      */
     private void compactLastCalls() {
         for (ObjectState each : state.changed(ObjectState::needsCompaction)) {
-            var unused = replay(state.view(each));
+            var _ = replay(state.view(each));
         }
     }
 

@@ -172,7 +172,7 @@ public final class DivergenceRepair {
                 && state.isUncompared()
                 && System.nanoTime() - comparedNanos >= settings.compareEvery().toNanos()) {
             comparedNanos = System.nanoTime();
-            var unused = node.append(new Command.Compare().encoded());
+            var _ = node.append(new Command.Compare().encoded());
         }
     }
 
@@ -186,7 +186,7 @@ public final class DivergenceRepair {
         for (ObjectState.View each : sample.objects()) {
             byte[] saved = compaction.stateOf(each);
             if (saved != null && state.view(each.of()).revision() == each.revision()) {
-                StateHash hash = cache.computeIfAbsent(saved, any -> ReplicaCheckpoints.hash(saved));
+                StateHash hash = cache.computeIfAbsent(saved, _ -> ReplicaCheckpoints.hash(saved));
                 votes.put(each.of().object(), new Vote(hash, ranked && each.executed(), ranked ? each.answered() : 0));
                 undecided.add(each.of());
                 if (sample.protocol() >= Protocol.OUTCOMES) {
@@ -220,7 +220,7 @@ public final class DivergenceRepair {
         known.forEach((peer, hashes) -> {
             Vote vote = hashes.objects.get(object.object());
             if (vote != null && vote.hash.isComparableTo(here)) {
-                groups.computeIfAbsent(vote.hash.value(), any -> new LinkedHashMap<>())
+                groups.computeIfAbsent(vote.hash.value(), _ -> new LinkedHashMap<>())
                         .put(peer, vote);
             }
         });

@@ -86,7 +86,7 @@ public final class Erasure {
             for (Report each : reports.withListeners(reports.all())) {
                 member = each.peer().name();
                 if (each.isInService()) {
-                    var unused = Futures.join(connections.ask(each.peer(), Request.ERASE, to -> {}, LIMIT));
+                    var _ = Futures.join(connections.ask(each.peer(), Request.ERASE, to -> {}, LIMIT));
                 }
             }
         } catch (IOException | RequestException | FaultToleranceException failure) {
@@ -138,7 +138,7 @@ public final class Erasure {
         // Wait before purging: a follower that still needs these entries would be sent the whole snapshot.
         if (node.leads()) {
             long deadline = System.nanoTime() + settings.answerTimeout().toNanos();
-            boolean unused = reads.await(() -> !reads.mayWait(deadline)
+            boolean _ = reads.await(() -> !reads.mayWait(deadline)
                     || reports.all().stream().noneMatch(each -> each.votes() && each.applied() < next - 1));
         }
         LogFiles before = LogFiles.of(settings);
@@ -166,7 +166,7 @@ public final class Erasure {
             if (next != null) {
                 return next;
             }
-            long unused = calls.append(new Command.Padding(RatisSettings.SEGMENT_BYTES), OPERATION);
+            long _ = calls.append(new Command.Padding(RatisSettings.SEGMENT_BYTES), OPERATION);
             reads.await(calls.append(Command.nothing(), OPERATION), OPERATION);
         }
     }

@@ -130,7 +130,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
     /** Appends a proposal, and waits a limited time until this member has applied it. */
     public void propose(Command.Decide proposal) {
         try {
-            boolean unused = reads.has(calls.append(proposal, OPERATION));
+            boolean _ = reads.has(calls.append(proposal, OPERATION));
         } catch (NoQuorumException | OutcomeUnknownException noMajority) {
             // The calls are rolled back, and stay undecided unless the proposal is committed after all.
         }
@@ -168,7 +168,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
             await(object, node.machine().place(), outcome, OPERATION);
             if (!outcome.isDone()) {
                 // A worker that has just stopped the object notifies its callers before it releases the monitor.
-                state.with(state.find(object), any -> {});
+                state.with(state.find(object), _ -> {});
             }
         } catch (NoQuorumException undecided) {
             if (!outcome.isDone()) {
@@ -233,7 +233,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
     private void fillGaps(List<ObjectState> objects) {
         List<ObjectState> own = objects.stream().filter(copying::add).toList();
         try {
-            boolean unused = transfers.copy(own, transfers.others(), ObjectState::hasGap);
+            boolean _ = transfers.copy(own, transfers.others(), ObjectState::hasGap);
             if (own.stream().anyMatch(each -> !each.hasGap())) {
                 // Request a snapshot, because this member could not recompute the copied states after a restart.
                 node.machine().saveSoon();
@@ -257,7 +257,7 @@ public final class Outcomes implements Calls.OutcomeWaits {
                 .map(ObjectState::object)
                 .toList();
         for (int at = 0; at < differing.size(); at += KEYS_PER_ENTRY) {
-            long unused = calls.append(
+            long _ = calls.append(
                     new Command.Differ(differing.subList(at, Math.min(differing.size(), at + KEYS_PER_ENTRY))),
                     OPERATION);
         }

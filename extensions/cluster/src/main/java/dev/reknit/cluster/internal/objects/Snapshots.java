@@ -93,7 +93,7 @@ public final class Snapshots {
         RaftServer.Division member = node.member();
         SnapshotInfo latest = member == null ? null : member.getStateMachine().getLatestSnapshot();
         if (member != null && latest != null) {
-            var unused = Futures.join(member.getRaftLog()
+            var _ = Futures.join(member.getRaftLog()
                     .purge(Math.min(upTo, latest.getIndex()))
                     .copy()
                     .orTimeout(settings.timeout().toNanos(), TimeUnit.NANOSECONDS));

@@ -113,7 +113,7 @@ public final class StateTransfers {
                 node.machine().place() >= saved.index() && object.decisions().undecidedFrom() > saved.index())) {
             throw RequestException.retryable("this member lags");
         }
-        boolean unused = state.test(object, each -> needs.test(each) && each.adopt(saved));
+        boolean _ = state.test(object, each -> needs.test(each) && each.adopt(saved));
     }
 
     /**
@@ -146,7 +146,7 @@ public final class StateTransfers {
      */
     private byte[] askForStates(Peer source, Wire.Writer content) {
         if (node.listeners().contains(source)) { // Ping a listener first, because only voters are polled continuously.
-            var unused = Futures.join(connections.ask(source, Request.CLOCK, to -> {}, PING));
+            var _ = Futures.join(connections.ask(source, Request.CLOCK, to -> {}, PING));
         }
         CompletableFuture<byte[]> answer = null;
         while (monitor.reaches(source) && !Thread.currentThread().isInterrupted()) {

@@ -36,7 +36,7 @@ final class FollowerCommits {
         long index = Math.min(leader.index(), log.getFlushIndex());
         try {
             if (index > log.getLastCommittedIndex() && log.contains(TermIndex.valueOf(leader.term(), index))) {
-                Object unused = update.invoke(state.invoke(follower), index, leader.term(), false);
+                Object _ = update.invoke(state.invoke(follower), index, leader.term(), false);
             }
         } catch (InvocationTargetException | IllegalArgumentException | IllegalStateException closed) {
             // Ratis throws these if the log was closed meanwhile. The restarted server asks the leader again.

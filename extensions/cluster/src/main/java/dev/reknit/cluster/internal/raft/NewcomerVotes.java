@@ -49,7 +49,7 @@ record NewcomerVotes(Supplier<RaftServer.@Nullable Division> member) implements 
             return;
         }
         try {
-            var unused = division.getRaftServer()
+            var _ = division.getRaftServer()
                     .appendEntries(AppendEntriesRequestProto.newBuilder()
                             .setServerRequest(request)
                             .setLeaderTerm(division.getInfo().getCurrentTerm())

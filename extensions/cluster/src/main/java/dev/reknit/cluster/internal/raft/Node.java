@@ -200,7 +200,7 @@ public final class Node implements AutoCloseable {
         }
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(as.id()))
-                .setStateMachineRegistry(any -> with)
+                .setStateMachineRegistry(_ -> with)
                 .setProperties(RatisSettings.of(settings.folder(), settings.bind(), settings.electionTimeout()))
                 .setParameters(parameters)
                 .setOption(RaftStorage.StartupOption.RECOVER)
@@ -222,7 +222,7 @@ public final class Node implements AutoCloseable {
     public synchronized void enter(boolean alone, long clusterGeneration) throws IOException {
         if (alone && division() != null) {
             // This member created a group earlier, but crashed before writing its first entry.
-            Path unused = startAsNewMember();
+            Path _ = startAsNewMember();
         }
         if (division() == null) {
             folder.join(clusterGeneration);
@@ -231,7 +231,7 @@ public final class Node implements AutoCloseable {
             // election.
             RaftGroup members =
                     alone || self.isListener() ? RaftGroup.valueOf(group, self.forRatis()) : RaftGroup.valueOf(group);
-            var unused = check(
+            var _ = check(
                     server().groupManagement(GroupManagementRequest.newAdd(client, id(), number(), members, false)));
         }
     }
@@ -523,13 +523,13 @@ public final class Node implements AutoCloseable {
         // Ratis learns a new member's progress only from entries that the member accepts. After a failed attempt, the
         // member may already have all entries, and an idle cluster would wait for it forever. So append empty entries.
         while (Futures.join(reply.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS)) == null) {
-            var unused = append(Command.nothing().encoded());
+            var _ = append(Command.nothing().encoded());
         }
-        var unused = check(Futures.join(reply));
+        var _ = check(Futures.join(reply));
     }
 
     public void handOver(Peer to) throws IOException {
-        var unused = check(server().transferLeadership(new TransferLeadershipRequest(
+        var _ = check(server().transferLeadership(new TransferLeadershipRequest(
                 client,
                 id(),
                 group,
@@ -550,7 +550,7 @@ public final class Node implements AutoCloseable {
             long deadline = System.nanoTime() + settings.timeout().toNanos();
             do {
                 try {
-                    var unused = check(server().snapshotManagement(SnapshotManagementRequest.newCreate(
+                    var _ = check(server().snapshotManagement(SnapshotManagementRequest.newCreate(
                             client, id(), group, number(), settings.timeout().toMillis())));
                 } catch (TimeoutIOException timeout) {
                     if (deadline - System.nanoTime() <= 0) {

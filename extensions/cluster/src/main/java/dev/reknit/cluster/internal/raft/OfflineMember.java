@@ -193,7 +193,7 @@ public final class OfflineMember {
         highest = Math.max(highest, entry.getIndex());
         if (entry.getIndex() == last.getIndex() + 1) {
             if (entry.hasStateMachineLogEntry()) {
-                var unused = state.apply(
+                var _ = state.apply(
                         entry.getIndex(),
                         Command.read(
                                 entry.getStateMachineLogEntry().getLogData().toByteArray()),

@@ -95,7 +95,7 @@ public final class RatisCheck {
         all.put("the messages that append entries", RatisCheck::appendsAreInterceptable);
         all.put("how the log writer awaits a truncation", () -> awaitsTruncations(ratis));
         all.put("how a follower updates its commit index", () -> {
-            var unused = new FollowerCommits(ratis);
+            var _ = new FollowerCommits(ratis);
             return true;
         });
         all.put("the names of the metadata files", () -> hasMetadataFiles(ratis));
@@ -120,7 +120,7 @@ public final class RatisCheck {
         var unusedField = Class.forName(SERVER + "raftlog.segmented.SegmentedRaftLogWorker$TruncateLog", false, ratis)
                 .getDeclaredField("stateMachineFuture");
         Truncations truncations = new Truncations();
-        var unused = IOUtils.getFromFuture(truncations.queued(1), () -> "truncation");
+        var _ = IOUtils.getFromFuture(truncations.queued(1), () -> "truncation");
         truncations.beforeFsync();
         return !truncations.affect(1);
     }

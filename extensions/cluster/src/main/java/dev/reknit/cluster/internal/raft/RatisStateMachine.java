@@ -159,7 +159,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
         bytesUntilSnapshot.set(Math.max(UNSAVED_BYTES, Files.size(file)));
         savedCalls = state.countCalls(last.getIndex());
-        SingleFileSnapshotInfo unused = storage.updateLatestSnapshot(new SingleFileSnapshotInfo(info, last));
+        SingleFileSnapshotInfo _ = storage.updateLatestSnapshot(new SingleFileSnapshotInfo(info, last));
         return RaftLog.INVALID_LOG_INDEX;
     }
 
@@ -175,7 +175,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         byte[] command = entry.getStateMachineLogEntry().getLogData().toByteArray();
         Answer answer = state.apply(entry.getIndex(), Command.read(command), leads);
         bytesUntilSnapshot.addAndGet(-command.length);
-        boolean unused = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        boolean _ = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         advance();
         return CompletableFuture.completedFuture(Message.valueOf(UnsafeByteOperations.unsafeWrap(answer.bytes())));
     }

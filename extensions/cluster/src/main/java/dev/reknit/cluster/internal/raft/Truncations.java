@@ -21,7 +21,7 @@ final class Truncations {
     /** Notes a truncation that removes an entry and all after it. Returns the future for the log writer. */
     CompletableFuture<Void> queued(long index) {
         Truncation truncation = new Truncation(index);
-        boolean unused = truncation.complete(null);
+        boolean _ = truncation.complete(null);
         pending.add(truncation);
         return truncation;
     }

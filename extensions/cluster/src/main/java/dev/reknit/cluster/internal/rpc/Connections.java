@@ -87,7 +87,7 @@ public final class Connections implements AutoCloseable {
 
     private ManagedChannel connect(String address) {
         NettyChannelBuilder channel = NettyChannelBuilder.forTarget("dns:///" + address)
-                .proxyDetector(any -> null)
+                .proxyDetector(_ -> null)
                 .disableRetry()
                 .directExecutor()
                 .maxInboundMessageSize(Integer.MAX_VALUE);

@@ -28,7 +28,7 @@ public final class Futures {
     /** Waits a limited time for a future, whatever its outcome. */
     public static void await(CompletableFuture<?> future, long nanos) {
         try {
-            Object unused = future.get(nanos, TimeUnit.NANOSECONDS);
+            Object _ = future.get(nanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException notDone) {
             // The caller checks the future.
         } catch (InterruptedException interrupted) {

@@ -71,7 +71,7 @@ public final class PeerService {
         ServerServiceDefinition.Builder methods = ServerServiceDefinition.builder(Request.SERVICE);
         for (Request each : Request.values()) {
             methods.addMethod(each.method(), ServerCalls.asyncUnaryCall((envelope, reply) -> {
-                var unused = answer(self, each, envelope).whenComplete((answer, failure) -> {
+                var _ = answer(self, each, envelope).whenComplete((answer, failure) -> {
                     if (failure == null) {
                         reply.onNext(answer);
                         reply.onCompleted();

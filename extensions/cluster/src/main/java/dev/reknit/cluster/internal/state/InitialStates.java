@@ -22,7 +22,7 @@ final class InitialStates {
 
     /** Adds a chunk, and returns the whole state if it is complete now. */
     byte @Nullable [] add(Found found) {
-        TreeMap<Integer, byte[]> parts = offered.computeIfAbsent(found.founding(), any -> new TreeMap<>());
+        TreeMap<Integer, byte[]> parts = offered.computeIfAbsent(found.founding(), _ -> new TreeMap<>());
         parts.put(found.part(), found.bytes());
         if (parts.size() < found.parts()) {
             return null;

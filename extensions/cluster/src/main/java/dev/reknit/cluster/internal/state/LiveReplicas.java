@@ -71,7 +71,7 @@ public final class LiveReplicas {
         LiveReplica instance = live.get(object);
         Replica replica = replica(object);
         if (instance != null && replica != null) {
-            instance.submit(any -> instance.unpin());
+            instance.submit(_ -> instance.unpin());
             if (instance.wasUsedBefore(index) && !outlivesRemoval(replica)) {
                 close(replica);
             }

@@ -152,7 +152,7 @@ public final class ObjectState {
             long answered) {
         public long lastIndex() {
             List<TimedCall> later = saved.later();
-            return later.isEmpty() ? saved.index() : later.get(later.size() - 1).index();
+            return later.isEmpty() ? saved.index() : later.getLast().index();
         }
     }
 
@@ -602,7 +602,7 @@ public final class ObjectState {
         long upTo = history.lastIndex();
         if (instance != null && hasCalls()) {
             instance.submit(replica -> {
-                boolean unused = advance(instance, replica, upTo) && reached > 0 && encode(instance, replica);
+                boolean _ = advance(instance, replica, upTo) && reached > 0 && encode(instance, replica);
             });
         }
     }

@@ -228,7 +228,7 @@ public final class ReplicatedState {
     }
 
     private void fail(Call call, RuntimeException why) {
-        boolean unused = listener.made(call, new Outcome(null, why), null);
+        boolean _ = listener.made(call, new Outcome(null, why), null);
     }
 
     private void found(Found found, long place) {
@@ -431,7 +431,7 @@ public final class ReplicatedState {
     public synchronized List<String> keys(String name, @Nullable String after, int limit) {
         NavigableSet<String> sorted = keys.computeIfAbsent(
                 name,
-                any -> objects().stream()
+                _ -> objects().stream()
                         .filter(each -> each.name().equals(name) && each.key() != null)
                         .map(Member::key)
                         .collect(Collectors.toCollection(TreeSet::new)));
@@ -442,7 +442,7 @@ public final class ReplicatedState {
     private void updateKeys(Member object) {
         Set<String> sorted = keys.get(object.name());
         if (sorted != null && object.key() != null) {
-            boolean unused = exists(object) ? sorted.add(object.key()) : sorted.remove(object.key());
+            boolean _ = exists(object) ? sorted.add(object.key()) : sorted.remove(object.key());
         }
     }
 

@@ -27,7 +27,7 @@ final class Sessions {
 
     /** Records a call; returns false if it is a duplicate. */
     boolean add(UUID process, long number) {
-        TreeMap<Long, Long> ranges = made.computeIfAbsent(process, any -> new TreeMap<>());
+        TreeMap<Long, Long> ranges = made.computeIfAbsent(process, _ -> new TreeMap<>());
         if (made.size() > MAX_PROCESSES) {
             made.remove(made.keySet().iterator().next());
         }

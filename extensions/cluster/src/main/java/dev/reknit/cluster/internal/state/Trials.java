@@ -82,7 +82,7 @@ public final class Trials {
      */
     static void propose(Replica replica, Task task, LongConsumer executing, Predicate<Proposal> isAccepted) {
         try {
-            boolean unused = replica.tentatively(trial -> isAccepted.test(proposal(replica, trial, task, executing)));
+            boolean _ = replica.tentatively(trial -> isAccepted.test(proposal(replica, trial, task, executing)));
         } catch (Unexecutable call) {
             List<TimedCall> before = task.calls.stream()
                     .takeWhile(each -> each.index() < call.place)

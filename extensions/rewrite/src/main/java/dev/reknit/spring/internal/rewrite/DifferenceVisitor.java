@@ -200,7 +200,7 @@ final class DifferenceVisitor extends JavaIsoVisitor<ExecutionContext> {
         declaration
                 .<List<Comment>>computeMessageIfAbsent(COMMENTS, key -> new ArrayList<>())
                 .addAll(comments);
-        return Space.build(comments.get(comments.size() - 1).getSuffix(), List.of());
+        return Space.build(comments.getLast().getSuffix(), List.of());
     }
 
     private boolean isInTranslatedAnnotation(Space.Location location) {

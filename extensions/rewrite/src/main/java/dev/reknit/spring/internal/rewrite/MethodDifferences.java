@@ -93,7 +93,7 @@ final class MethodDifferences {
             if (parameters.size() == 1) {
                 alone.add(parameters.get(0));
             } else if (parameters.size() == method.getParameterTypes().size() + 1) {
-                withParameters.add(parameters.get(parameters.size() - 1));
+                withParameters.add(parameters.getLast());
             }
         }
         markIf(

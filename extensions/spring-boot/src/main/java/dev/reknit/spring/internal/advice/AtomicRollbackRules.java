@@ -58,7 +58,7 @@ public final class AtomicRollbackRules implements BeanFactoryInitializer<Listabl
             boolean isAtomic = attribute != null
                     && areAtomic.computeIfAbsent(
                             new MethodClassKey(method, type),
-                            any -> AopUtils.getMostSpecificMethod(method, type).isAnnotationPresent(Atomic.class));
+                            _ -> AopUtils.getMostSpecificMethod(method, type).isAnnotationPresent(Atomic.class));
             return attribute != null && isAtomic ? new OfAtomicMethod(attribute) : attribute;
         }
     }

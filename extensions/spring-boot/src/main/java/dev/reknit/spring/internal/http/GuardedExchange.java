@@ -181,7 +181,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
         }
 
         private void begin() {
-            var unused = Mono.defer(() -> next.exchange(copy))
+            var _ = Mono.defer(() -> next.exchange(copy))
                     .doOnSubscribe(subscription::set)
                     .contextWrite(Context.of(context).put(ON_DROPPED, (Consumer<Throwable>) this::dropped))
                     .toFuture()
@@ -266,7 +266,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             } else if (executed != null && HttpCall.failsPrecondition(attempt, seen)) {
                 withhold(executed, HttpCall.OWN_CONFLICT);
             } else {
-                boolean unused = thrown == null ? answered.complete(true) : answered.completeExceptionally(thrown);
+                boolean _ = thrown == null ? answered.complete(true) : answered.completeExceptionally(thrown);
                 report(seen instanceof ClientResponse open ? new Unreleased(open) : seen);
             }
         }
@@ -317,7 +317,7 @@ final class GuardedExchange extends HttpCall.Attempts<CompletableFuture<Object>>
             Subscription running = subscription.getAndSet(null);
             if (response != null) {
                 // The release fails if a filter or the connector has already consumed the body.
-                var unused = response.releaseBody()
+                var _ = response.releaseBody()
                         .timeout(DRAIN)
                         .contextWrite(Context.of(ON_DROPPED, (Consumer<Throwable>) failure -> {}))
                         .toFuture();

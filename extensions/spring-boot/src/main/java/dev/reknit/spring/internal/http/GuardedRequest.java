@@ -133,7 +133,7 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
         try {
             WatchedResponse response = watch.await(() -> {
                 ClientHttpResponse received = request.execute();
-                var unused = received.getStatusCode(); // HttpURLConnection waits for the response only here.
+                var _ = received.getStatusCode(); // HttpURLConnection waits for the response only here.
                 return new WatchedResponse(received, call, abort);
             });
             attempt.observed(response);

@@ -74,7 +74,7 @@ final class HttpGuardHints implements RuntimeHintsRegistrar {
             Class<?> type;
             try {
                 type = ClassUtils.forName(each, loader);
-                var unused = type.getDeclaredFields(); // Spring has adapters for clients that may be absent.
+                var _ = type.getDeclaredFields(); // Spring has adapters for clients that may be absent.
             } catch (ClassNotFoundException | LinkageError absent) {
                 continue;
             }

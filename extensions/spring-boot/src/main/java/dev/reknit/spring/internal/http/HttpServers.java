@@ -54,7 +54,7 @@ public final class HttpServers {
             throw new IllegalArgumentException("The request attribute ReknitHttp.IDEMPOTENT is a "
                     + declared.getClass().getName() + "; allowed: true, false");
         }
-        HttpServers servers = Environment.current().part(HttpServers.class, any -> new HttpServers());
+        HttpServers servers = Environment.current().part(HttpServers.class, _ -> new HttpServers());
         String address = hostAndPort(url);
         // Brackets after the name of a breaker would be taken for its key.
         String server = address.toLowerCase(Locale.ROOT).replace('[', '<').replace(']', '>');

@@ -73,7 +73,7 @@ final class IdleWatch {
         waiting(thread != null);
         if (interrupted) {
             interrupted = false;
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
     }
 

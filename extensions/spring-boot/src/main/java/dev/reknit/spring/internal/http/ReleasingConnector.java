@@ -35,11 +35,11 @@ record ReleasingConnector(ClientHttpConnector connector) implements ClientHttpCo
         return Mono.defer(() -> {
             AtomicReference<@Nullable Subscription> waiting = new AtomicReference<>();
             return response.doOnSubscribe(waiting::set)
-                    .doOnNext(any -> waiting.set(null))
+                    .doOnNext(_ -> waiting.set(null))
                     .doOnCancel(() -> {
                         Subscription cancelled = waiting.get();
                         if (cancelled != null) {
-                            var unused = SystemTime.INSTANCE.schedule(DELAY_NANOS, cancelled::cancel);
+                            var _ = SystemTime.INSTANCE.schedule(DELAY_NANOS, cancelled::cancel);
                         }
                     });
         });

@@ -37,6 +37,6 @@ final class RetryThrottle {
     }
 
     void answered(String server) {
-        debts.computeIfPresent(server, (any, debt) -> debt == 1 ? null : debt - 1);
+        debts.computeIfPresent(server, (_, debt) -> debt == 1 ? null : debt - 1);
     }
 }

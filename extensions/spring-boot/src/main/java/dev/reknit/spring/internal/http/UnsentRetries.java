@@ -31,16 +31,16 @@ final class UnsentRetries {
         if (pauses.size() > MAX_ENTRIES) {
             pauses.clear();
         }
-        pauses.compute(server, (any, known) -> {
+        pauses.compute(server, (_, known) -> {
             Map<Object, Integer> kinds =
                     known == null || known.size() > MAX_ENTRIES ? new ConcurrentHashMap<>() : known;
-            kinds.merge(kind, 0, (left, none) -> PAUSE_ANSWERS);
+            kinds.merge(kind, 0, (left, _) -> PAUSE_ANSWERS);
             return kinds;
         });
     }
 
     void sent(String server, Object kind) {
-        pauses.computeIfPresent(server, (any, kinds) -> {
+        pauses.computeIfPresent(server, (_, kinds) -> {
             kinds.remove(kind);
             return kinds.isEmpty() ? null : kinds;
         });

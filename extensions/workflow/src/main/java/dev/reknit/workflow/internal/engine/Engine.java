@@ -167,7 +167,7 @@ public final class Engine implements RunOwner {
     private void repeatUntilClosed(Semaphore signals, Runnable task) {
         while (!closed) {
             try {
-                boolean unused = signals.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
+                boolean _ = signals.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
                 signals.drainPermits();
                 if (!closed) {
                     task.run();
@@ -182,7 +182,7 @@ public final class Engine implements RunOwner {
     public void add(ServedWorkflow version) {
         String workflow = version.operation.name();
         Workers pool = workers.computeIfAbsent(
-                workflow, any -> new Workers(task -> thread("worker", task), pollerWakeups::release, simulation));
+                workflow, _ -> new Workers(task -> thread("worker", task), pollerWakeups::release, simulation));
         // Each claim stores the names of this code's patches with the run. After a crash, they tell the next owner
         // whether Workflows.patched may return true.
         store.markClaims(version.operation.versionedName(), version.patchMark);
@@ -282,7 +282,7 @@ public final class Engine implements RunOwner {
         Map<Workers, Map<String, ServedWorkflow>> ready = new HashMap<>();
         served.forEach((version, each) -> {
             if (each.isClaiming()) {
-                ready.computeIfAbsent(workersOf(each), any -> new HashMap<>()).put(version, each);
+                ready.computeIfAbsent(workersOf(each), _ -> new HashMap<>()).put(version, each);
             }
         });
         return ready;
@@ -532,7 +532,7 @@ public final class Engine implements RunOwner {
     private void drainSimulated(ServedWorkflow workflow, long nanos) {
         try {
             if (simulation != null && !workflow.executions.isEmpty()) {
-                boolean unused = simulation.await(nanos, workflow.executions::isEmpty);
+                boolean _ = simulation.await(nanos, workflow.executions::isEmpty);
             }
         } catch (InterruptedException interrupt) {
             Thread.currentThread().interrupt();

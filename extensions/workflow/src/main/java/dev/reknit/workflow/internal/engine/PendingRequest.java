@@ -70,7 +70,7 @@ final class PendingRequest {
                     || handle.isStopped()
                     || !handle.current().isActive();
             // The second wait executes what is due exactly at the timeout.
-            boolean unused = simulation.await(nanos, isOver) || simulation.await(0, isOver);
+            boolean _ = simulation.await(nanos, isOver) || simulation.await(0, isOver);
             nanos = 0;
         }
         for (boolean isFirst = true; ; isFirst = false) {
@@ -95,7 +95,7 @@ final class PendingRequest {
                 if (leftNanos <= 0) {
                     throw unanswered("within " + timeout, null);
                 }
-                boolean unused = changed.await(Math.min(leftNanos, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
+                boolean _ = changed.await(Math.min(leftNanos, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
             } finally {
                 engine.unwatch(changed);
             }

@@ -32,7 +32,7 @@ final class Progress {
         if (row == null || history.isEmpty()) { // The run has expired just now.
             return new RunProgress(Activity.STOPPED, "", Optional.empty(), steps, unread);
         }
-        StoredRecord last = history.get(history.size() - 1);
+        StoredRecord last = history.getLast();
         if (!row.run().isActive()) {
             return new RunProgress(Activity.STOPPED, failedStep(last, history), Optional.empty(), steps, unread);
         }

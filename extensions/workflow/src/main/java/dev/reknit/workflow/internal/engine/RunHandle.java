@@ -234,7 +234,7 @@ public final class RunHandle implements WorkflowRun {
                 }
                 StoredRun stopped = current();
                 if (!stopped.isActive()) { // Otherwise an operator has just resumed it.
-                    Object unused = readOutcome(stopped).get(); // Throws unless the run is done.
+                    Object _ = readOutcome(stopped).get(); // Throws unless the run is done.
                     return Optional.empty();
                 }
             }
@@ -330,14 +330,14 @@ public final class RunHandle implements WorkflowRun {
         boolean isDue = dueInMillis <= 0;
         if (simulation != null) {
             long nanos = isDue ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(dueInMillis);
-            boolean unused = simulation.await(nanos, () -> isStoppedOrChanged(current));
+            boolean _ = simulation.await(nanos, () -> isStoppedOrChanged(current));
         } else if (!isDue && trySkipSleep(current, dueInMillis, leftNanos)) {
             return TimeUnit.MILLISECONDS.toNanos(dueInMillis);
         } else if (!isDue && executes) {
             engine.sleep(dueInMillis); // This thread claims the run when it is due.
         } else {
             // An execution in this process opens the latch; one in another process is noticed by polling.
-            boolean unused = executionEnded.await(Math.min(leftNanos, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
+            boolean _ = executionEnded.await(Math.min(leftNanos, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
         }
         return 0;
     }

@@ -235,8 +235,7 @@ final class Upkeep {
                     makeDue(run, name);
                 }
             }
-            page = store.list(
-                    name, RunState.BLOCKED, name, page.get(page.size() - 1).key(), BATCH);
+            page = store.list(name, RunState.BLOCKED, name, page.getLast().key(), BATCH);
         }
     }
 

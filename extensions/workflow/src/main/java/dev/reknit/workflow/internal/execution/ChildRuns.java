@@ -393,7 +393,7 @@ public final class ChildRuns {
             // If an operator has retried the failed child, wait again for its next attempt.
             do {
                 while (report == null) {
-                    boolean unused = receive(execution.now() + Execution.FOREVER_MILLIS, AWAIT, List.of(this));
+                    boolean _ = receive(execution.now() + Execution.FOREVER_MILLIS, AWAIT, List.of(this));
                 }
             } while (ChildRetries.replay(this));
             noteSeen();

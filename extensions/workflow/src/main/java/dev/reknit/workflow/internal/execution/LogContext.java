@@ -64,7 +64,7 @@ final class LogContext {
         }
         try {
             Object previous = get.invoke(null, name);
-            Object unused = value == null ? remove.invoke(null, name) : put.invoke(null, name, value);
+            Object _ = value == null ? remove.invoke(null, name) : put.invoke(null, name, value);
             return previous;
         } catch (ReflectiveOperationException brokenProvider) {
             return null; // Logging must not stop a run.

@@ -90,7 +90,7 @@ final class Mailbox {
     }
 
     private Map<UUID, Message> queue(String topic) {
-        return queues.computeIfAbsent(topic, any -> new LinkedHashMap<>());
+        return queues.computeIfAbsent(topic, _ -> new LinkedHashMap<>());
     }
 
     void beginWait(String topic) {

@@ -152,7 +152,7 @@ public final class Operation {
 
     /** Returns the encoding for messages of a type. */
     public Values valuesOf(Class<?> type) {
-        return encodingsByType.computeIfAbsent(type, any -> new Values(values.loader, Stream.of(type)));
+        return encodingsByType.computeIfAbsent(type, _ -> new Values(values.loader, Stream.of(type)));
     }
 
     public boolean hasKey() {

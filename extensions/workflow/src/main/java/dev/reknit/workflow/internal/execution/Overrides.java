@@ -39,7 +39,7 @@ public final class Overrides {
 
     /** Returns the method that a call of a step reaches in a class. Refuses an override that is not a step. */
     static Method resolve(Method step, Class<?> type) {
-        Method target = TARGETS.get(type).computeIfAbsent(step, any -> target(step, type));
+        Method target = TARGETS.get(type).computeIfAbsent(step, _ -> target(step, type));
         if (!target.equals(step)
                 && !(isStep(target) && AnnotationLookup.of(target).isWoven())) {
             throw new RefusedCallException(target + " overrides a step or undo method, but is not woven as a @Step,"

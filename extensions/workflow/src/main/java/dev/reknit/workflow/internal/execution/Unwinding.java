@@ -54,8 +54,7 @@ final class Unwinding {
         // Walk from the body inwards, to the first frame of the called method, which may be that of a proxy.
         for (int i = frames.size() - 1; i >= 0; i--) {
             if (isOf(frames.get(i), called)) {
-                return !isHandledByBody(
-                        workflow.method, frames.get(frames.size() - 1).getMethodName());
+                return !isHandledByBody(workflow.method, frames.getLast().getMethodName());
             }
             if (i == 0 || !passesErrors(frames.get(i), frames.get(i - 1).getMethodName())) {
                 break;

@@ -24,7 +24,7 @@ public record BlockedStep(int position, String name, Fingerprint arguments, Stri
 
     /** Returns the call that an operator can complete in a run that has no owner; null if there is none. */
     public static @Nullable BlockedStep of(RunReason reason, List<StoredRecord> history) {
-        StoredRecord last = history.get(history.size() - 1);
+        StoredRecord last = history.getLast();
         BlockedStep described = describedIn(last);
         if (described != null) {
             return described;

@@ -30,7 +30,7 @@ public record ChildFailure(String workflow, String key, String handlerSteps) {
 
     /** Reads the failure from a parent's history; null unless a child has failed or blocked that parent. */
     public static @Nullable ChildFailure in(List<StoredRecord> history) {
-        return history.isEmpty() ? null : in(history.get(history.size() - 1));
+        return history.isEmpty() ? null : in(history.getLast());
     }
 
     public static @Nullable ChildFailure in(StoredRecord last) {

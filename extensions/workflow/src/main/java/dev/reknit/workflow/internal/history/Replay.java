@@ -244,7 +244,7 @@ public final class Replay {
 
     /** Returns the latest record of earlier executions; null if the history is lost. */
     public @Nullable StoredRecord last() {
-        return stored.isEmpty() ? null : stored.get(stored.size() - 1);
+        return stored.isEmpty() ? null : stored.getLast();
     }
 
     /** Returns the names of the steps that have returned, in their order. */

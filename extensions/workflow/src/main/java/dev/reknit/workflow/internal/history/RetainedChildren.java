@@ -54,6 +54,6 @@ public record RetainedChildren(StoredRun parent, List<Address> children) {
     /** Returns the due time of an ended run for a retention; its current one if the run is gone. */
     public static long dueAfter(long retention, RunStore store, StoredRun run) {
         List<StoredRecord> history = store.index().records(run);
-        return history.isEmpty() ? run.due() : history.get(history.size() - 1).time() + retention;
+        return history.isEmpty() ? run.due() : history.getLast().time() + retention;
     }
 }

@@ -75,7 +75,7 @@ public final class RetryRules {
 
     /** Returns the steps that the body has called after the step that blocks its run; none if no step does. */
     public static List<String> stepsAfterBlockingStep(List<StoredRecord> history) {
-        StoredRecord last = history.isEmpty() ? null : history.get(history.size() - 1);
+        StoredRecord last = history.isEmpty() ? null : history.getLast();
         // A BLOCK record has the position of the step that has blocked the run, or 0 if no step has.
         return last == null || last.kind() != Kind.BLOCK || last.position() == 0
                 ? List.of()

@@ -110,7 +110,7 @@ public final class Operations implements WorkflowsMXBean {
     public static List<Awaited> awaitedChildren(Report report) {
         return report.summary().activity() == Activity.RECEIVING
                         && !report.records().isEmpty()
-                ? RunViews.awaited(report.records().get(report.records().size() - 1))
+                ? RunViews.awaited(report.records().getLast())
                 : List.of();
     }
 
@@ -179,7 +179,7 @@ public final class Operations implements WorkflowsMXBean {
 
     private Stream<RunStore.Row> rowsMatching(Query query) {
         return Stream.iterate(store.index().search(query, PAGE), page -> !page.isEmpty(), page -> {
-                    Run last = RunViews.of(page.get(page.size() - 1).run());
+                    Run last = RunViews.of(page.getLast().run());
                     return store.index().search(query.following(last), PAGE);
                 })
                 .flatMap(List::stream);
@@ -291,7 +291,7 @@ public final class Operations implements WorkflowsMXBean {
     /** Resumes a run, and records that its replays omit the changes of a step that they cannot repeat. */
     private void waiveChanges(StoredRun run) {
         List<StoredRecord> history = store.index().records(run);
-        StoredRecord block = history.get(history.size() - 1);
+        StoredRecord block = history.getLast();
         String name = RunReason.WAIVED + run.reason();
         long now = store.now();
         store.together(() -> {

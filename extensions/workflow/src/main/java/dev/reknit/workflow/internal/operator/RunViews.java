@@ -165,7 +165,7 @@ public final class RunViews {
     /** Lists all runs, and reads them page by page. */
     public static Stream<Run> all(RunReader reader) {
         return Stream.iterate(reader.list(null, null, "", "", PAGE), page -> !page.isEmpty(), page -> {
-                    Run last = page.get(page.size() - 1);
+                    Run last = page.getLast();
                     return reader.list(null, null, last.name(), last.key(), PAGE);
                 })
                 .flatMap(List::stream);

@@ -110,7 +110,7 @@ public final class StepCompletion {
             });
         } catch (FencedException changed) {
             // The store repeats a commit whose answer was lost, and then meets its own change.
-            StoredRecord own = records.get(records.size() - 1);
+            StoredRecord own = records.getLast();
             if (store.history(run).stream()
                     .noneMatch(each -> each.index() == own.index()
                             && each.attempt() == 0

@@ -49,7 +49,7 @@ public final class CallingThread {
         try {
             work.run();
         } finally {
-            UndoLog unused = UndoLog.pause();
+            UndoLog _ = UndoLog.pause();
         }
     }
 

@@ -211,6 +211,6 @@ public final class MockedSteps implements TestSupport.Mocks {
     }
 
     private static Map<Call, Stubbed> outcomes(Object mock) {
-        return OUTCOMES.computeIfAbsent(mock, any -> new ConcurrentHashMap<>());
+        return OUTCOMES.computeIfAbsent(mock, _ -> new ConcurrentHashMap<>());
     }
 }

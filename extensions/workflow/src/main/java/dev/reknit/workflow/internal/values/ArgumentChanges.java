@@ -70,7 +70,7 @@ public final class ArgumentChanges {
         List<@Nullable Object[]> contents = new ArrayList<>();
         List<@Nullable Object[]> ofData = new ArrayList<>();
         changedCells().forEach(each -> {
-            boolean unused = ChangedObjects.claim(each.cell.holder().object(), execution);
+            boolean _ = ChangedObjects.claim(each.cell.holder().object(), execution);
             @Nullable Object[] before = each.cell.before();
             int common = each.cell.hasFixedOrder() ? Math.min(before.length, each.now.length) : 0;
             int first = 0;
@@ -86,7 +86,7 @@ public final class ArgumentChanges {
             changed.add(each.cell.holder().isCaptured() ? 1 : 0).add(first).add(last);
             contents.add(Arrays.copyOfRange(each.now, first, each.now.length - last, Object[].class));
             if (!each.cell.holder().isCaptured()) {
-                ofData.add(contents.get(contents.size() - 1));
+                ofData.add(contents.getLast());
             }
         });
         List<Object> returned = encodeResult(result, ofData);
@@ -160,7 +160,7 @@ public final class ArgumentChanges {
     private Set<Object> objectsIn(Object[] values, Map<Object, Long> omitted) {
         Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>());
         try {
-            byte[] unused = parts.encoding()
+            byte[] _ = parts.encoding()
                     .encodeBeside(values, (object, number) -> omitted.containsKey(object) || !found.add(object));
         } catch (RuntimeException unsaveable) {
             // The encoding that is stored reports that.

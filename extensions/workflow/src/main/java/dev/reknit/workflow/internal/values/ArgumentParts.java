@@ -418,7 +418,7 @@ final class ArgumentParts {
         List<@Nullable Object> all = Arrays.asList(elements);
         if (collection instanceof List<@Nullable Object> list && list.size() == all.size()) { // Its size may be fixed.
             var next = all.iterator();
-            list.replaceAll(any -> next.next());
+            list.replaceAll(_ -> next.next());
         } else {
             collection.clear();
             collection.addAll(all);

@@ -51,7 +51,7 @@ final class FieldInjectingStream extends ObjectInputStream {
         this.type = type;
         this.references = references;
         enableResolveObject(true);
-        setObjectInputFilter(any -> ObjectInputFilter.Status.ALLOWED); // Only build supplies the bytes.
+        setObjectInputFilter(_ -> ObjectInputFilter.Status.ALLOWED); // Only build supplies the bytes.
     }
 
     @Override

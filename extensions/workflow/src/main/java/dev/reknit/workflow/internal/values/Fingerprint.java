@@ -66,7 +66,7 @@ public record Fingerprint(long value, int classes, int fields) {
     }
 
     public static Fingerprint of(@Nullable Object[] arguments) {
-        Walk walk = new Walk(any -> 0);
+        Walk walk = new Walk(_ -> 0);
         return new Fingerprint(walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode());
     }
 

@@ -92,7 +92,7 @@ public final class Values {
     /** Returns an encoding that also allows a class, such as an exception, and the types that its fields declare. */
     Values within(Class<?> type) {
         return extended.computeIfAbsent(
-                type, any -> new Values(loader, Stream.concat(declared.stream(), Stream.of(type))));
+                type, _ -> new Values(loader, Stream.concat(declared.stream(), Stream.of(type))));
     }
 
     public byte[] encode(@Nullable Object value) {
@@ -219,7 +219,7 @@ public final class Values {
     /** Throws a {@link ClassCastException} unless a value has a type, with the elements of collections and maps. */
     public static void checkType(@Nullable Object value, Type type) {
         if (type instanceof Class<?> plain) {
-            Object unused = GuardedMethod.boxed(plain).cast(value);
+            Object _ = GuardedMethod.boxed(plain).cast(value);
         } else if (type instanceof WildcardType wildcard) {
             checkType(value, wildcard.getUpperBounds()[0]);
         } else if (type instanceof ParameterizedType generic) {

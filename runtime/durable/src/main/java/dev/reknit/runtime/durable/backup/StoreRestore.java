@@ -522,12 +522,12 @@ public final class StoreRestore {
         throw Timeline.refused(
                 "The object",
                 (fitting.isEmpty()
-                        ? "it did not exist at that time. These did: " + listFirstFew(existing(timeline, any -> true))
+                        ? "it did not exist at that time. These did: " + listFirstFew(existing(timeline, _ -> true))
                         : "name one of " + listFirstFew(existing(timeline, wanted))));
     }
 
     private static Stream<Identity> existing(Timeline timeline, Predicate<Identity> wanted) {
-        return timeline.identities(any -> true)
+        return timeline.identities(_ -> true)
                 .filter(wanted.and(each -> timeline.of(each).exists()));
     }
 
@@ -671,7 +671,7 @@ public final class StoreRestore {
         for (String each : files.list()) {
             try (DataFile file = files.open(each)) {
                 for (long at = 0; at < file.size(); at += READ_BYTES) {
-                    int unused = file.read(at, bytes.clear());
+                    int _ = file.read(at, bytes.clear());
                 }
             }
         }

@@ -63,7 +63,7 @@ public final class ClosedParts {
                     add(tracker.number(part));
                     found.accept(part);
                 }
-                boolean unused = walk.read(); // Advances, and queues the objects that this one refers to.
+                boolean _ = walk.read(); // Advances, and queues the objects that this one refers to.
             }
             isIncomplete = walk.isIncomplete();
         } catch (RuntimeException changedConcurrently) {

@@ -116,7 +116,7 @@ public final class ForeignChanges {
      */
     private boolean isUnchanged() {
         // Untracked parts report no writes, so compare as many of them as a call would.
-        boolean unused = state.compareBeforeCall();
+        boolean _ = state.compareBeforeCall();
         state.compareIfSmall();
         if (!pending.hasUnlogged() && !pending.mayHaveNewParts()) {
             return true;
@@ -175,7 +175,7 @@ public final class ForeignChanges {
         applying = Thread.currentThread();
         UndoLog paused = UndoLog.pause();
         try {
-            boolean unused = state.watchList().suspend(() -> {
+            boolean _ = state.watchList().suspend(() -> {
                 change.run();
                 return true;
             });
@@ -347,7 +347,7 @@ public final class ForeignChanges {
 
     /** Notes the edits that other threads have made during a reload, while no table was tracking the parts. */
     public void findEditsDuring(GraphDecoding reloaded) {
-        boolean unused = state.watchList().suspend(() -> {
+        boolean _ = state.watchList().suspend(() -> {
             LocalEdits.findDuring(reloaded.loader(), state.table(), pending.foundOutside);
             return true;
         });

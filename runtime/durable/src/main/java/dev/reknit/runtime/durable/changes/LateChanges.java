@@ -82,7 +82,7 @@ final class LateChanges {
 
     /** Returns a consumer for the changed parts that one comparison finds. It warns about the unwatched ones. */
     Consumer<Object> reporter() {
-        return reports == MAX_REPORTS ? any -> {} : new Reporter();
+        return reports == MAX_REPORTS ? _ -> {} : new Reporter();
     }
 
     private final class Reporter implements Consumer<Object> {

@@ -287,7 +287,7 @@ final class ReflectedWrites {
      */
     private void submitStep(@Nullable ReflectiveWriteScan running) {
         ObjectContext object = binding.object();
-        var unused = object.store().writer().submit(() -> {
+        var _ = object.store().writer().submit(() -> {
             boolean hasRun = BetweenCalls.runAhead(
                     object, BetweenCalls.WAIT_NANOS, () -> watchList.suspend(() -> step(running)));
             if (!hasRun) { // Calls keep the lock busy, so start again later.

@@ -524,7 +524,7 @@ public final class WatchList {
      */
     Consumer<Object> lateChangeReporter() {
         // If each call compares all parts, no change is late.
-        return table.comparesLittle() ? any -> {} : lateChanges().reporter();
+        return table.comparesLittle() ? _ -> {} : lateChanges().reporter();
     }
 
     private LateChanges lateChanges() {

@@ -104,7 +104,7 @@ public final class CheckReport {
 
     /** Adds a difference that concerns no single object. */
     public void add(Difference difference) {
-        Item unused = add(difference, null);
+        Item _ = add(difference, null);
     }
 
     private Item add(Difference difference, @Nullable Identity example) {
@@ -175,8 +175,7 @@ public final class CheckReport {
         String checked = count(objects, "object") + " checked. ";
         if (!failing.isEmpty()) {
             lines.add(checked + count(failing.size(), "difference") + " found. To accept an intended one: "
-                    + howToAccept.formatted(
-                            failing.get(failing.size() - 1).first.name()));
+                    + howToAccept.formatted(failing.getLast().first.name()));
         } else if (unused().size() < accepted.size()) {
             lines.add(checked + "All differences are accepted.");
         } else {

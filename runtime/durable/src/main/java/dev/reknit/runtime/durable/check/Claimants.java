@@ -34,7 +34,7 @@ final class Claimants {
     List<DurableClass> named(String name) {
         return byName.computeIfAbsent(
                 name,
-                any -> Stream.<Class<?>>concat(classes.stream(), Stream.ofNullable(loader.apply(name)))
+                _ -> Stream.<Class<?>>concat(classes.stream(), Stream.ofNullable(loader.apply(name)))
                         .distinct()
                         .filter(each -> !Modifier.isAbstract(each.getModifiers()) && DurableClass.isNamed(each, name))
                         .map(Claimants::initialize)

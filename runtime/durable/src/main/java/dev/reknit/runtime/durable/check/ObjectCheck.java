@@ -160,7 +160,7 @@ final class ObjectCheck {
             // Arguments that are parts of the state are stored as their numbers, except in the format of older stores.
             Map<Integer, Long> partNumbers = call.hasReturned() ? Identities.read(data) : Map.of();
             Map<Integer, Object> parts = Identities.find(partNumbers, stateRehearsal::find, call.position(), invoker);
-            var unused = Replay.method(call.position(), invoker); // Throws if the method no longer exists.
+            var _ = Replay.method(call.position(), invoker); // Throws if the method no longer exists.
             byte[] bytes = JournalRecord.bytes(data);
             // The arguments are decoded and converted only to see whether that fails.
             invoker.generic()
@@ -187,8 +187,7 @@ final class ObjectCheck {
     private void requireLoadable(ReadRehearsal read) {
         for (StoredClass each : read.loader().stored().classes()) {
             try {
-                var unused = Class.forName(
-                                each.descriptor.name(), false, type.type().getClassLoader())
+                var _ = Class.forName(each.descriptor.name(), false, type.type().getClassLoader())
                         .getDeclaredFields();
             } catch (ClassNotFoundException removed) {
                 continue;

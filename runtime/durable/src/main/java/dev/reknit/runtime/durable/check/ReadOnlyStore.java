@@ -90,14 +90,14 @@ final class ReadOnlyStore implements AutoCloseable {
 
     /** Visits each saved object once, in order. */
     void forEach(Consumer<Identity> visitor) {
-        List<Identity> page = index.after(new Identity("", null), PAGE, any -> true);
+        List<Identity> page = index.after(new Identity("", null), PAGE, _ -> true);
         while (!page.isEmpty()) {
             page.stream().filter(each -> !skippedNames.contains(each)).forEach(visitor);
             if (packs.position() > 0) {
                 // Reading a pack's entry adds its unmerged records to the index. Free that memory.
-                index.log().discardUpTo(packs.position(), any -> false);
+                index.log().discardUpTo(packs.position(), _ -> false);
             }
-            page = index.after(page.get(page.size() - 1), PAGE, any -> true);
+            page = index.after(page.getLast(), PAGE, _ -> true);
         }
         index.forEachDamagedPack((pack, damage) -> {
             throw damage;
@@ -119,7 +119,7 @@ final class ReadOnlyStore implements AutoCloseable {
         }
         // Move the data under the former names to the current name. If that name thereby gets a state, later pages
         // would list it, so it is skipped there.
-        List<String> unused = index.resolver().begin(own, formerNames);
+        List<String> _ = index.resolver().begin(own, formerNames);
         if (isRenamed && index.hasState(own)) {
             skippedNames.add(own);
         }

@@ -72,7 +72,7 @@ public final class RecoveryCheck {
      * @throws BuildException if a class that the store needs cannot be used
      */
     public void check(Folder folder, @Nullable KeyProvider keys) {
-        read(folder, keys, any -> {});
+        read(folder, keys, _ -> {});
     }
 
     /** As {@link #check}, and passes on each instance that has received its state. Such an instance is not durable. */

@@ -204,7 +204,7 @@ public final class RecoveryTrial {
                 text == null ? null : KeyConstructors.parse(Objects.requireNonNull(DurableClass.keyType(type)), text);
         Function<@Nullable Object, ?> factory = factories.get(type);
         if (factory != null) {
-            Object unused = factory.apply(key);
+            Object _ = factory.apply(key);
             return;
         }
         Constructor<?> constructor = KeyConstructors.of(type);
@@ -213,7 +213,7 @@ public final class RecoveryTrial {
                     + " needs arguments other than a @Key. Pass a factory to SavedStore.constructing");
         }
         try {
-            Object unused = key == null ? constructor.newInstance() : constructor.newInstance(key);
+            Object _ = key == null ? constructor.newInstance() : constructor.newInstance(key);
         } catch (ReflectiveOperationException failure) {
             throw failure.getCause() instanceof RuntimeException thrown
                     ? thrown

@@ -45,7 +45,7 @@ final class CheckpointMerge {
         this.object = object;
         this.store = object.store();
         this.chain = chain;
-        this.newest = chain.get(chain.size() - 1);
+        this.newest = chain.getLast();
     }
 
     static boolean isDue(List<StoredCheckpoint> chain) {

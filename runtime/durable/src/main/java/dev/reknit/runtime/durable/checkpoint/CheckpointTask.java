@@ -287,7 +287,7 @@ final class CheckpointTask implements ObjectTask {
     /** Advances an empty journal. No record can build on a file at position 0, as a base of 0 marks a whole state. */
     private void avoidPositionZero(ObjectLog log) {
         if (log.last() == 0 && store.storage().durable() == 0 && store.storage().failure() == null) {
-            long unused = log.declared(); // Appends a declaration.
+            long _ = log.declared(); // Appends a declaration.
         }
     }
 
@@ -395,7 +395,7 @@ final class CheckpointTask implements ObjectTask {
      */
     private static void finishFileLater(CallJournal journal) {
         ObjectContext object = journal.object();
-        var unused = object.store().writer().submit(() -> {
+        var _ = object.store().writer().submit(() -> {
             BooleanSupplier step =
                     () -> object.isReady() && journal.forCheckpoint().finishFileStep();
             boolean continues = true;

@@ -139,7 +139,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     @Override
     public void checkpointNeeded() {
         // The changes only have to be saved, so a journal record may replace the file.
-        var unused = request(CheckpointReason.UNSAVED, /* evenIfUnchanged= */ false);
+        var _ = request(CheckpointReason.UNSAVED, /* evenIfUnchanged= */ false);
     }
 
     /**

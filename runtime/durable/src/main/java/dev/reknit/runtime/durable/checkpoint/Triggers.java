@@ -104,15 +104,14 @@ final class Triggers {
         if (!stopped && requested.compareAndSet(false, true)) {
             firedWhilePending = false;
             try {
-                var unused = requests.request(reason, /* evenIfUnchanged= */ false)
-                        .whenComplete((done, failure) -> {
-                            requested.set(false);
-                            if (failure != null) {
-                                changed(); // Tries again after the interval.
-                            } else if (firedWhilePending) {
-                                fire(reason);
-                            }
-                        });
+                var _ = requests.request(reason, /* evenIfUnchanged= */ false).whenComplete((done, failure) -> {
+                    requested.set(false);
+                    if (failure != null) {
+                        changed(); // Tries again after the interval.
+                    } else if (firedWhilePending) {
+                        fire(reason);
+                    }
+                });
             } catch (Error notRequested) {
                 requested.set(false);
                 throw notRequested;

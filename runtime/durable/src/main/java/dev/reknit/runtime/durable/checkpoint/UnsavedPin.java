@@ -150,7 +150,7 @@ final class UnsavedPin {
             comparisonsLeft = Math.max(0, comparisonsLeft - 1);
         }
         if (compares) {
-            var unused = compare().whenComplete((done, failure) -> unpinOrSave());
+            var _ = compare().whenComplete((done, failure) -> unpinOrSave());
         } else {
             unpinOrSave();
         }
@@ -209,7 +209,7 @@ final class UnsavedPin {
                 return;
             }
         }
-        var unused = requests.request(CheckpointReason.UNSAVED, /* evenIfUnchanged= */ false)
+        var _ = requests.request(CheckpointReason.UNSAVED, /* evenIfUnchanged= */ false)
                 .whenComplete((done, failure) -> afterCheckpointAttempt(failure != null));
     }
 

@@ -76,7 +76,7 @@ public final class AliasedParts {
                 && giver.isReady()
                 && taker.store()
                         .isFirst(List.of(taker.type().type(), giver.type().type(), part.getClass()))) {
-            var unused = giver.store().writer().submit(() -> {
+            var _ = giver.store().writer().submit(() -> {
                 // Hold both locks, since the part may move again between the two searches. The check is skipped if
                 // either lock is busy.
                 if (own.betweenCalls(() -> other.betweenCalls(() -> saves(other, part) && saves(own, part)))) {
@@ -107,7 +107,7 @@ public final class AliasedParts {
                     ? JournalOwner.of(part) == null && giver.isReady() && !isRemovedByThisThread(giver)
                     : giver.lock().isHeldByCurrentThread() && other.isNew(part);
             if (isRefusable) {
-                partsByOwner.computeIfAbsent(other, any -> new ArrayList<>()).add(part);
+                partsByOwner.computeIfAbsent(other, _ -> new ArrayList<>()).add(part);
             } else if (own.object().store().isOfOneObject()) {
                 reportLater(part, own, other);
             }

@@ -134,7 +134,7 @@ public final class EarlyReads {
             store.awaitDurable(position);
         } catch (StoreException unsafe) {
             // The call that appended the record receives the failure; later readers need not wait.
-            boolean unused = awaitedPosition.compareAndSet(position, 0);
+            boolean _ = awaitedPosition.compareAndSet(position, 0);
         }
     }
 

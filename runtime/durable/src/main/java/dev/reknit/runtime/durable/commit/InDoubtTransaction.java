@@ -124,7 +124,7 @@ public final class InDoubtTransaction {
 
     private void askLater() {
         if (isResolvable()) {
-            var unused = Daemons.schedule(
+            var _ = Daemons.schedule(
                     environment.scheduler(),
                     PAUSE_NANOS,
                     () -> IoThread.executor().execute(Daemons.supervised(this::resolve)));

@@ -180,7 +180,7 @@ final class OtherOwners {
         if (deferred.isEmpty()) {
             log.afterwards(() -> deferred.forEach(this::commit));
         }
-        deferred.computeIfAbsent(target, any -> new ArrayList<>()).add(part);
+        deferred.computeIfAbsent(target, _ -> new ArrayList<>()).add(part);
     }
 
     private void commit(CommitTarget target, List<Object> parts) {

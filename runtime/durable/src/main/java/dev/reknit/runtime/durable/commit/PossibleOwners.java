@@ -66,7 +66,7 @@ final class PossibleOwners {
                 if (work > MAX_SEARCH) {
                     break;
                 }
-                boolean unused = walk.read();
+                boolean _ = walk.read();
             }
             return found;
         });

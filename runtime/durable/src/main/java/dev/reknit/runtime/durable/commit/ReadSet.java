@@ -530,7 +530,7 @@ public final class ReadSet extends ReadLog {
                         if (visits == maxVisits || parts.contains(walk.next())) {
                             return true;
                         }
-                        boolean unused = walk.read();
+                        boolean _ = walk.read();
                     }
                     if (!walk.isIncomplete()) {
                         return false;

@@ -459,7 +459,7 @@ public final class TransactionChanges implements ChangedObjects {
 
     /** Counts a durable object as changed, without naming a part. */
     private void addChanged(CallJournal journal) {
-        addChanged(journal, any -> {});
+        addChanged(journal, _ -> {});
     }
 
     /** Counts a durable object as changed, and lets {@code addParts} add the changed parts to its state. */

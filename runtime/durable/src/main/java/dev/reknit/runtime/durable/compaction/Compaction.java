@@ -135,7 +135,7 @@ final class Compaction {
             writeEntries(oldPacks.all().subList(0, mergeCount), bases, output);
             // The entries reflect the decisions and tombstones after the position, so those have to be durable first.
             // Announcing the old packs again appends a record and waits for its fsync.
-            long unused = oldPacks.announce(store.storage());
+            long _ = oldPacks.announce(store.storage());
         });
         List<Pack> all = new ArrayList<>(List.of(index.open(written)));
         all.addAll(bases);
@@ -292,7 +292,7 @@ final class Compaction {
             return PackEntry.tombstone(identity);
         }
         ObjectSource source =
-                index.source(identity, oldPacks, any -> previousEntry(identity, mergedEntry, baseCursor), log);
+                index.source(identity, oldPacks, _ -> previousEntry(identity, mergedEntry, baseCursor), log);
         return newEntry(identity, source);
     }
 

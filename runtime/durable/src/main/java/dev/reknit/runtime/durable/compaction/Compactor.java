@@ -269,7 +269,7 @@ public final class Compactor implements StoreExtension {
         CompletableFuture<@Nullable Void> compaction = new CompletableFuture<>();
         if (!stopped && running.compareAndSet(null, compaction)) {
             try {
-                var unused = store.submit(this::compact).whenComplete((done, failure) -> {
+                var _ = store.submit(this::compact).whenComplete((done, failure) -> {
                     running.set(null);
                     compaction.complete(null);
                     if (failure != null && store.storage().failure() == null) {
@@ -324,7 +324,7 @@ public final class Compactor implements StoreExtension {
         if (busy != null && !store.writer().isPostponed(busy.context())) {
             // Waits like a checkpoint, so that a call which hangs is reported.
             ObjectContext object = busy.context();
-            var unused = store.writer()
+            var _ = store.writer()
                     .submit(object, () -> BetweenCalls.runAhead(object, BetweenCalls.WAIT_NANOS, () -> true));
         }
     }
@@ -333,7 +333,7 @@ public final class Compactor implements StoreExtension {
     public void compactOnce() {
         stopped = true;
         access = store.contents().access();
-        long unused = compactFully();
+        long _ = compactFully();
     }
 
     /**
@@ -352,7 +352,7 @@ public final class Compactor implements StoreExtension {
             store.storage().checkAvailable();
             // Append a record, so that the compaction has a new position even if nothing was written since the last
             // compaction.
-            long unused = store.contents().leases().current().announce(store.storage());
+            long _ = store.contents().leases().current().announce(store.storage());
             CompactionPoint point = new CompactionPoint(store);
             if (!runCompaction(point, Compaction.MAX_FILE_OWNERS, /* isFull= */ true)) {
                 DurableObject busy = point.busy();
@@ -467,7 +467,7 @@ public final class Compactor implements StoreExtension {
         StoreIndex contents = store.contents();
         Packs packs = contents.leases().current();
         // Record the newest pack in the journal, so that a later reader notices if it is missing.
-        long unused = packs.announce(store.storage());
+        long _ = packs.announce(store.storage());
         if (!contents.leases().awaitOutdatedReaders(TIMEOUT)) {
             throw new StoreException(
                     "The old packs of store " + store

@@ -198,7 +198,7 @@ public final class CheckpointWriter {
         try (Waiter waiter = Waiter.begin(() -> task.isDone() ? null : awaited.get(), () -> "waits for a store")) {
             while (!task.isDone()) {
                 try {
-                    var unused = task.get(DEADLOCK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                    var _ = task.get(DEADLOCK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException late) {
                     if (awaited.get() == Thread.currentThread()) {
                         throw new CheckpointDeadlockException(

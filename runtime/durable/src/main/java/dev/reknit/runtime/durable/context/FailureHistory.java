@@ -83,7 +83,7 @@ public final class FailureHistory implements RecordReader {
     }
 
     private void append(Store store, boolean isRunning, Durability durability) {
-        long unused = store.append(
+        long _ = store.append(
                 RecordType.RUN,
                 to -> {
                     to.put((byte) (isRunning ? 1 : 0));

@@ -52,7 +52,7 @@ final class PostponedTasks {
         synchronized (this) {
             scheduleCheck();
             boolean isKnown = delays.containsKey(object);
-            delays.computeIfAbsent(object, any -> new Delay(now(object))).tasks.add(task);
+            delays.computeIfAbsent(object, _ -> new Delay(now(object))).tasks.add(task);
             if (isKnown) {
                 return;
             }
@@ -89,7 +89,7 @@ final class PostponedTasks {
     @GuardedBy("this")
     private void scheduleCheck() {
         if (!isCheckScheduled) {
-            var unused = Daemons.schedule(SystemTime.INSTANCE, CHECK_NANOS, this::check);
+            var _ = Daemons.schedule(SystemTime.INSTANCE, CHECK_NANOS, this::check);
             isCheckScheduled = true;
         }
     }

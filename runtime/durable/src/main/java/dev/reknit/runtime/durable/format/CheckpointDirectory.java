@@ -74,7 +74,7 @@ public final class CheckpointDirectory {
     public record Entry(long number, List<String> formerNames, List<Long> checkpoints) {
         /** Returns the number of the newest recorded checkpoint, or 0 if there is none. */
         public long newest() {
-            return checkpoints.isEmpty() ? 0 : checkpoints.get(checkpoints.size() - 1);
+            return checkpoints.isEmpty() ? 0 : checkpoints.getLast();
         }
 
         private boolean hasSameNumberAndNames(@Nullable Entry other) {
@@ -133,7 +133,7 @@ public final class CheckpointDirectory {
                     ? !isFormerName(owner)
                     : known.newest() < newestFirst.get(0).number();
             if (isUnlisted) {
-                StoredCheckpoint oldest = newestFirst.get(newestFirst.size() - 1);
+                StoredCheckpoint oldest = newestFirst.getLast();
                 long objectNumber = oldest.header().number();
                 unlisted.put(owner, updatedEntry(known, objectNumber, newestFirst));
             }
@@ -264,7 +264,7 @@ public final class CheckpointDirectory {
      */
     public static void appendResets(Store store, List<Identity> objects) {
         for (Identity each : objects) {
-            long unused = store.append(RecordType.OBJECTS, to -> DirectoryItem.putReset(to, each), Durability.SYNC);
+            long _ = store.append(RecordType.OBJECTS, to -> DirectoryItem.putReset(to, each), Durability.SYNC);
         }
     }
 

@@ -24,7 +24,7 @@ public final class CheckpointIndex {
     private final Map<Identity, List<StoredCheckpoint>> byObject = new HashMap<>();
 
     public synchronized void add(StoredCheckpoint checkpoint) {
-        byObject.computeIfAbsent(checkpoint.owner(), any -> new ArrayList<>()).add(checkpoint);
+        byObject.computeIfAbsent(checkpoint.owner(), _ -> new ArrayList<>()).add(checkpoint);
     }
 
     /** Replaces the newest checkpoint of an object with an equivalent one. */
@@ -46,7 +46,7 @@ public final class CheckpointIndex {
     public synchronized void pass(Identity from, Identity to) {
         List<StoredCheckpoint> transferred = byObject.remove(from);
         if (transferred != null) {
-            List<StoredCheckpoint> all = byObject.computeIfAbsent(to, any -> new ArrayList<>());
+            List<StoredCheckpoint> all = byObject.computeIfAbsent(to, _ -> new ArrayList<>());
             transferred.forEach(each -> all.add(each.ownedBy(to)));
             all.sort(Comparator.comparingLong(each -> each.snapshot().number()));
         }
@@ -135,7 +135,7 @@ public final class CheckpointIndex {
         Set<Long> checkpointed = new HashSet<>();
         for (List<StoredCheckpoint> each : byObject.values()) {
             StoredCheckpoint oldest = each.get(0);
-            StoredCheckpoint newest = each.get(each.size() - 1);
+            StoredCheckpoint newest = each.getLast();
             newestPosition = Math.max(newestPosition, newest.position());
             LoggedObject logged = index.find(newest.header().number());
             if (logged != null) {

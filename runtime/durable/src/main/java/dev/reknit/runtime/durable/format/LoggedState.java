@@ -78,7 +78,7 @@ public record LoggedState(
             if (!part.goesOn()) { // The part begins a record, rather than continuing the previous one.
                 records.add(new Chunked(part.type(), new ArrayList<>(1)));
             }
-            records.get(records.size() - 1).chunks.add(record.bytes());
+            records.getLast().chunks.add(record.bytes());
             if (!part.isLast()) {
                 return null;
             }

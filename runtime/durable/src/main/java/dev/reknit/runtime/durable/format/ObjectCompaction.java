@@ -97,7 +97,7 @@ public final class ObjectCompaction {
     public ObjectCompaction fromIntactFiles() {
         long floor = previousFloor();
         // A chain that ends at the floor is not read, since the records that could replace it are already gone.
-        base = source.base(files -> files.get(files.size() - 1).position() <= floor || source.isIntact(files));
+        base = source.base(files -> files.getLast().position() <= floor || source.isIntact(files));
         return this;
     }
 

@@ -76,7 +76,7 @@ public final class ObjectSource implements RecordSource {
 
     /** Returns the base of the object's newest state, without checking that the files are intact. */
     public RecoveryRule.Base base() {
-        return base(any -> true);
+        return base(_ -> true);
     }
 
     /** Returns the base of the object's newest state; {@code isReadable} is as in {@link RecoveryRule#base}. */

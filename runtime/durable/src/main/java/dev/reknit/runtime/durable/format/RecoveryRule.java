@@ -34,7 +34,7 @@ public final class RecoveryRule {
             List<StoredCheckpoint> files, @Nullable PackedObject packed) {
         /** Returns the newest of the files, or null. */
         public @Nullable StoredCheckpoint file() {
-            return files.isEmpty() ? null : files.get(files.size() - 1);
+            return files.isEmpty() ? null : files.getLast();
         }
 
         /** Returns the image that takes the place of files, or null. */

@@ -139,7 +139,7 @@ public final class StoreIndex implements StoredClasses {
      */
     private void beginAfterPacks(Packs packs, Map<Long, Identity> identitiesByNumber) {
         if (!isPastPacks && packs.position() > 0) {
-            log.discardUpTo(packs.position(), any -> false);
+            log.discardUpTo(packs.position(), _ -> false);
             identitiesByNumber.forEach((number, identity) -> log.name(number, identity.name(), identity.key()));
         }
         isPastPacks = true;
@@ -153,7 +153,7 @@ public final class StoreIndex implements StoredClasses {
     /** Links a number in the journal to its identity, since the record that declared it may have been pruned. */
     private void nameIfLogged(long number, Identity identity) {
         if (log.find(number) != null) {
-            LoggedObject unused = log.findOrName(number, identity.name(), identity.key());
+            LoggedObject _ = log.findOrName(number, identity.name(), identity.key());
         }
     }
 
@@ -309,7 +309,7 @@ public final class StoreIndex implements StoredClasses {
         while (!page.isEmpty()) {
             page.stream().map(Identity::of).filter(this::mayHaveState).forEach(found::add);
             // The filter may have dropped objects, so read further pages until there are enough.
-            page = found.size() < limit ? log.after(page.get(page.size() - 1), limit) : List.of();
+            page = found.size() < limit ? log.after(page.getLast(), limit) : List.of();
         }
         found.addAll(files.owners());
         found.addAll(directory.all().keySet());

@@ -98,7 +98,7 @@ final class BasePacks {
     /** Returns the objects of intact blocks, lazily and in order. */
     Stream<PackedObject> intact() {
         PackCursor all = new PackCursor(packs.all(), damagedRange -> {});
-        return Stream.iterate(all.next(), Objects::nonNull, any -> all.next())
+        return Stream.iterate(all.next(), Objects::nonNull, _ -> all.next())
                 .filter(each -> !each.isTombstone())
                 .map(each -> Objects.requireNonNull(each.decode()));
     }

@@ -154,8 +154,7 @@ final class HistoryIndex {
                 // The changes were too large for this record, and precede it.
                 object.addCommit(each.spilledAt(), position);
             } else if (indexesAll && each.isInline() && packs.isAny() && position > packs.position()) {
-                unnamed.computeIfAbsent(each.object(), any -> new ArrayList<>())
-                        .add(loggedState(position, commit, each));
+                unnamed.computeIfAbsent(each.object(), _ -> new ArrayList<>()).add(loggedState(position, commit, each));
             }
         }
     }

@@ -439,7 +439,7 @@ public final class ObjectHistory {
                 each -> each.position() <= until
                         && includesFile.test(each.snapshot())
                         && !hasAbortedChanges(each.position(), until),
-                /* isReadable= */ any -> true);
+                /* isReadable= */ _ -> true);
     }
 
     /**

@@ -170,7 +170,7 @@ public final class ObjectImport {
     // ---- writing states; also used by other classes
 
     private static void appendUnit(Store store, String name, List<TransactionRecord.Part> parts) {
-        long unused = store.append(RecordType.UNIT, unit(name, parts)::write, Durability.SYNC);
+        long _ = store.append(RecordType.UNIT, unit(name, parts)::write, Durability.SYNC);
     }
 
     /** Returns the transaction record that binds together the objects of one restore. */
@@ -203,7 +203,7 @@ public final class ObjectImport {
                     /* runMillis= */ 0);
             writeCheckpoint(store, journal, header, state);
         }
-        long unused = appendCalls(store, journal, number, state);
+        long _ = appendCalls(store, journal, number, state);
     }
 
     /** Appends the commands of a state under a new number, and returns the last position; 0 if there are none. */
@@ -251,7 +251,7 @@ public final class ObjectImport {
     private static void copyRecord(int type, ByteBuffer from, Identity identity, ByteBuffer to) {
         if (type == RecordType.DECLARATION) {
             to.put(from.get()); // The flags, which precede the name.
-            String unused = Identity.text(from); // Skips the old name.
+            String _ = Identity.text(from); // Skips the old name.
             Identity.putText(to, identity.name());
         }
         to.put(from);

@@ -84,7 +84,7 @@ final class PartnerSearch {
                 ObjectHistory partner = index.find(each.object())
                         .or(() -> findPacked(each.object()))
                         .orElseThrow(() -> refusedForPartner(identity, unit, FORGOTTEN_PARTNER));
-                rolledBack.computeIfAbsent(partner, any -> stateAt.apply(partner, record.position() - 1));
+                rolledBack.computeIfAbsent(partner, _ -> stateAt.apply(partner, record.position() - 1));
             }
         });
         return List.copyOf(rolledBack.values());

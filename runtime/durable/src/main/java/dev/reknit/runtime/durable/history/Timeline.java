@@ -129,9 +129,8 @@ public final class Timeline {
         this.backupEnd = backupEnd;
         this.journal = new JoinedJournal(stores);
         this.index = index;
-        this.last = Math.min(
-                Math.min(moment.position(), limit),
-                stores.get(stores.size() - 1).durable());
+        this.last =
+                Math.min(Math.min(moment.position(), limit), stores.getLast().durable());
         // Index the files, and select the packs to start from.
         PackFinder finder = new PackFinder(stores.get(0));
         stores.forEach(store -> store.snapshots().forEach(each -> index.noteFile(store, each, finder, backupFiles)));

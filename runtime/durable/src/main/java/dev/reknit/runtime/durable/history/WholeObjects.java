@@ -34,13 +34,13 @@ public final class WholeObjects {
         Timeline timeline = ObjectImport.currentTimeline(store);
         List<Recipe> batch = new ArrayList<>();
         long bytes = 0;
-        for (Iterator<Identity> all = timeline.identities(any -> true).iterator(); all.hasNext(); ) {
+        for (Iterator<Identity> all = timeline.identities(_ -> true).iterator(); all.hasNext(); ) {
             Identity identity = all.next();
             if (removed.contains(identity)) {
                 continue;
             }
             // Include everything but undecided transactions, which count as committed at Long.MAX_VALUE.
-            Recipe recipe = timeline.of(identity, Long.MAX_VALUE - 1, any -> true);
+            Recipe recipe = timeline.of(identity, Long.MAX_VALUE - 1, _ -> true);
             if (!recipe.isKnown()) {
                 throw refused(identity + " in " + store + " needs a checkpoint that is missing. See: reknit verify");
             }
@@ -60,7 +60,7 @@ public final class WholeObjects {
     private static Set<Identity> checkFinishedAndFindRemoved(Store store) {
         AtomicBoolean isRunning = new AtomicBoolean();
         LogIndex log = new StoreIndex(store)
-                .build(any -> {}, JournalRecord.reader(record -> {
+                .build(_ -> {}, JournalRecord.reader(record -> {
                     if (record instanceof JournalRecord.Run run) {
                         isRunning.set(run.isStart());
                     }

@@ -253,7 +253,7 @@ public final class DurableStore {
         }
         boolean hasPacks = storeIndex.finder().isAny();
         if (hasPacks) { // A later reader must notice if the newest pack is missing.
-            long unused = storeIndex.leases().current().announce(store);
+            long _ = storeIndex.leases().current().announce(store);
         }
     }
 
@@ -346,7 +346,7 @@ public final class DurableStore {
         if (!areRecorded) {
             CheckpointDirectory.Entry before = resolver.entry(object.identity());
             long number = before == null ? object.log().number() : before.number();
-            long unused = checkpointDirectory.enter(
+            long _ = checkpointDirectory.enter(
                     store, object.identity(), new CheckpointDirectory.Entry(number, formerNames, List.of()));
         }
     }
@@ -686,7 +686,7 @@ public final class DurableStore {
 
     /** Returns all objects that have a saved state. */
     public Set<Identity> identities() {
-        return new HashSet<>(storeIndex.after(new Identity("", null), Integer.MAX_VALUE, any -> true));
+        return new HashSet<>(storeIndex.after(new Identity("", null), Integer.MAX_VALUE, _ -> true));
     }
 
     public StoreContext context() {

@@ -97,7 +97,7 @@ public final class GracePeriod {
     /** An interrupt does not end the wait, and is preserved. */
     private void await(CountDownLatch event) {
         try {
-            boolean unused = event.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+            boolean _ = event.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException deferred) {
             await(event);
             Thread.currentThread().interrupt();

@@ -79,7 +79,7 @@ final class LoggedLifetimes implements RecordReader {
     }
 
     private static void schedule(WeakReference<LoggedLifetimes> reference, Environment environment) {
-        var unused = Daemons.scheduleUpkeep(environment.scheduler(), MINUTE, () -> {
+        var _ = Daemons.scheduleUpkeep(environment.scheduler(), MINUTE, () -> {
             LoggedLifetimes logged = reference.get();
             if (logged != null && logged.isWriting) {
                 logged.write(HOUR);

@@ -16,7 +16,7 @@ public final class NotDurableClasses {
     private NotDurableClasses() {}
 
     public static void report(Environment environment, Class<?> type, String reason) {
-        NotDurableClasses classes = environment.part(NotDurableClasses.class, any -> new NotDurableClasses());
+        NotDurableClasses classes = environment.part(NotDurableClasses.class, _ -> new NotDurableClasses());
         if (!classes.reported.get(type).getAndSet(true)) {
             environment.publish(new CheckpointEvent.Impossible(type, reason));
         }

@@ -304,7 +304,7 @@ public final class Recovery implements ReplayListener {
                 source.read(each, this::decodeFromFile);
             } catch (StoreCorruptException damaged) {
                 environment.publish(new CheckpointEvent.Damaged(
-                        store.toString(), chain.get(chain.size() - 1).number(), each.number(), damaged));
+                        store.toString(), chain.getLast().number(), each.number(), damaged));
                 return false;
             }
         }

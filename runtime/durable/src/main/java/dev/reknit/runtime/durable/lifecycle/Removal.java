@@ -52,7 +52,7 @@ final class Removal {
         List<DurableObject> live = store.liveObjects().reserve(identities);
         // An object that is still open will be closed by its transaction, which then calls this again.
         if (store.isRemovalPending(identities.get(0)) && live.stream().allMatch(this::isClosedByUnit)) {
-            boolean unused = remove(live);
+            boolean _ = remove(live);
         } else {
             store.liveObjects().free(identities);
         }
@@ -96,7 +96,7 @@ final class Removal {
             store.context().extensions().forEach(StoreExtension::removingFiles);
             appendTombstones();
             identities.forEach(
-                    each -> store.contents().discard(store.checkpointIndex().take(each, any -> true)));
+                    each -> store.contents().discard(store.checkpointIndex().take(each, _ -> true)));
         } finally {
             store.liveObjects().free(identities);
         }

@@ -124,7 +124,7 @@ public abstract class StoreHome implements ObjectHome {
         @Override
         public void evicted() {
             if (durable.context().saves() && !durable.checkpointer().tryLogNow()) {
-                var unused = durable.checkpointer().request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false);
+                var _ = durable.checkpointer().request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false);
             }
         }
     }

@@ -27,7 +27,7 @@ public final class StoreMonitor implements StoreExtension, ViewContributor {
         store.context().extend(monitor);
         environment.states().replaceNamed(store.toString(), StoreMonitor.class, monitor);
         if (environment == Environment.system()) {
-            var unused = SystemTime.scheduleUpkeep(
+            var _ = SystemTime.scheduleUpkeep(
                     environment.scheduler(), BEAN_DELAY_NANOS, () -> StoreBean.register(store));
         }
     }

@@ -243,7 +243,7 @@ public final class SharedDelivery<T> {
             return () -> {};
         }
         return () -> {
-            var unused = environment.scheduler().schedule(delay, retry(new WeakReference<>(this), attempts));
+            var _ = environment.scheduler().schedule(delay, retry(new WeakReference<>(this), attempts));
             environment.publish(new StoreEvent.Undelivered(name, store, field, attempts, delay, failure));
         };
     }

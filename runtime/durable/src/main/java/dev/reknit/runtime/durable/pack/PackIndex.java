@@ -44,7 +44,7 @@ final class PackIndex {
         }
 
         static Line read(IndexInput from) {
-            boolean unused = from.hasRemaining(); // Advances to the record in which the line begins.
+            boolean _ = from.hasRemaining(); // Advances to the record in which the line begins.
             long record = from.record();
             int position = from.position();
             return new Line(from.identity(), from.number(), from.number() != 0, record, position);
@@ -104,7 +104,7 @@ final class PackIndex {
             // The first scan only counts the entries, which determines the size of the filter.
             long entries = scan(file, new PackIndex(file, KeyFilter.forAtMost(0, heapBytes), 0, heapBytes));
             PackIndex index = new PackIndex(file, KeyFilter.forAtMost(entries, heapBytes), entries, heapBytes);
-            long unused = scan(file, index);
+            long _ = scan(file, index);
             index.damage = damaged;
             return index;
         }
@@ -120,7 +120,7 @@ final class PackIndex {
         index.namesPosition = from.position();
         while (from.hasRemaining()) { // Verifies the records of the names.
             long unusedNumber = from.number();
-            Identity unused = from.identity();
+            Identity _ = from.identity();
         }
         index.hasLongRecords = from.hasLongRecord();
         return index;

@@ -71,7 +71,7 @@ public final class PackRemains {
         boolean followsIntactBlock = false;
         for (int i = 0; i < known.blocks(); i++) {
             try {
-                PackBlock unused = pack.block(i); // Throws if the block is damaged.
+                PackBlock _ = pack.block(i); // Throws if the block is damaged.
                 addBlock(file, known.line(i).offset(), followsIntactBlock);
                 followsIntactBlock = true;
             } catch (StoreCorruptException damaged) {
@@ -122,7 +122,7 @@ public final class PackRemains {
     }
 
     private void addBlock(PackFile file, long offset, boolean followsIntactBlock) {
-        Stretch last = followsIntactBlock ? stretches.remove(stretches.size() - 1) : new Stretch(file, offset, 0);
+        Stretch last = followsIntactBlock ? stretches.removeLast() : new Stretch(file, offset, 0);
         stretches.add(new Stretch(file, last.offset, last.blocks + 1));
     }
 
@@ -143,8 +143,8 @@ public final class PackRemains {
 
     /** Adds a gap, and merges it with the previous one if they adjoin. */
     private void addGap(@Nullable Identity from, @Nullable Identity before) {
-        boolean adjoins = !gaps.isEmpty() && Objects.equals(gaps.get(gaps.size() - 1).before, from);
-        gaps.add(new Gap(adjoins ? gaps.remove(gaps.size() - 1).from : from, before));
+        boolean adjoins = !gaps.isEmpty() && Objects.equals(gaps.getLast().before, from);
+        gaps.add(new Gap(adjoins ? gaps.removeLast().from : from, before));
     }
 
     /** Returns whether an unreadable part may have had an entry of an object. */

@@ -95,7 +95,7 @@ public final class PackWriter {
         do {
             ByteBuffer part = data.slice(data.position(), Math.min(RECORD_BYTES, data.remaining()));
             data.position(data.position() + part.remaining());
-            long unused = output.add(data.hasRemaining() ? Pack.PART : type, to -> to.put(part.duplicate()));
+            long _ = output.add(data.hasRemaining() ? Pack.PART : type, to -> to.put(part.duplicate()));
         } while (data.hasRemaining());
     }
 }

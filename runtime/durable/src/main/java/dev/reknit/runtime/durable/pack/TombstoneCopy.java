@@ -56,7 +56,7 @@ public final class TombstoneCopy {
 
     private static Stream<PackEntry> tombstones(List<Pack> sources, List<Pack> bases) {
         PackCursor cursor = new PackCursor(sources, damagedRange -> {});
-        return Stream.iterate(cursor.next(), Objects::nonNull, any -> cursor.next())
+        return Stream.iterate(cursor.next(), Objects::nonNull, _ -> cursor.next())
                 .filter(each -> each.isTombstone()
                         && bases.stream().anyMatch(base -> base.index().mayHave(each.identity())));
     }

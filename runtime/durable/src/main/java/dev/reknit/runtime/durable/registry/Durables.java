@@ -215,7 +215,7 @@ public final class Durables {
         ObjectCache cache = cacheOf(type);
         boolean replicated = homes.isReplicated(type);
         return keyed.computeIfAbsent(
-                type.type(), any -> new KeyedObjects(this, type, cache, replicated, /* isCached= */ true));
+                type.type(), _ -> new KeyedObjects(this, type, cache, replicated, /* isCached= */ true));
     }
 
     /**
@@ -228,7 +228,7 @@ public final class Durables {
 
     private ObjectCache cacheOf(DurableClass type) {
         StoreSettings settings = stores().settings(type.store(), type.type().getClassLoader());
-        return caches.computeIfAbsent(type.store(), any -> new ObjectCache(settings, environment));
+        return caches.computeIfAbsent(type.store(), _ -> new ObjectCache(settings, environment));
     }
 
     /** Returns the live object with an identity, or null. Opens no store. */
@@ -271,7 +271,7 @@ public final class Durables {
         if (all == null) {
             all = Stores.of(environment);
             stores = all;
-            StateTransfer unused = environment.part(StateTransfer.class, any -> new DurableTransfer());
+            StateTransfer _ = environment.part(StateTransfer.class, _ -> new DurableTransfer());
             all.beforeClosing(homes::drain);
             StoreClosings closings = StoreClosings.of(environment);
             closings.tasks().add(this::close);
@@ -289,7 +289,7 @@ public final class Durables {
     private void saveUnlogged() {
         for (DurableObject each : all()) {
             if (each.context().saves() && each.unsaved().pending().hasUnlogged()) {
-                var unused = each.checkpointer().request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false);
+                var _ = each.checkpointer().request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false);
             }
         }
     }

@@ -77,7 +77,7 @@ final class Homes implements OtherStores {
             return local(name, loader);
         }
         StoreSettings settings = stores.get().settings(name, loader);
-        return shared.computeIfAbsent(name, same -> new SharedHome(settings, store, environment, this, assembly));
+        return shared.computeIfAbsent(name, _ -> new SharedHome(settings, store, environment, this, assembly));
     }
 
     boolean isReplicated(DurableClass type) {

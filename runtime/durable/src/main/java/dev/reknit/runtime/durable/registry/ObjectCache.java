@@ -96,7 +96,7 @@ final class ObjectCache {
         pinned = new PinnedObjects(bytes / PINNED_SHARE);
         entries = Caffeine.newBuilder()
                 .maximumWeight(bytes - bytes / PINNED_SHARE)
-                .<Entry, Entry>weigher((entry, same) -> entry.weight)
+                .<Entry, Entry>weigher((entry, _) -> entry.weight)
                 .expireAfterAccess(settings.duration("cacheIdle", DEFAULT_IDLE))
                 .ticker(environment.clock()::nanoTime)
                 .executor(Runnable::run)
@@ -218,7 +218,7 @@ final class ObjectCache {
      * environment gets no timer, because the test would find the timer pending.
      */
     private static void expireLater(WeakReference<Cache<Entry, Entry>> reference, Environment environment) {
-        var unused = Daemons.scheduleUpkeep(environment.scheduler(), CLEANUP_INTERVAL_NANOS, () -> {
+        var _ = Daemons.scheduleUpkeep(environment.scheduler(), CLEANUP_INTERVAL_NANOS, () -> {
             Cache<Entry, Entry> cache = reference.get();
             if (cache != null) {
                 IoThread.executor().execute(cache::cleanUp);

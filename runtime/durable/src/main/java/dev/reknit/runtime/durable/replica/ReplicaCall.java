@@ -412,7 +412,7 @@ final class ReplicaCall {
     private ReplicaAttempt runOnPrimary(@Nullable Object[] given) {
         drift().leads(true);
         // The time and randomness are recorded only if a hot standby or a replay will need them.
-        try (SameInputs.Use ignored = replicas.isHot() || inputs.isJournaled() ? inputs.lead() : () -> {}) {
+        try (SameInputs.Use _ = replicas.isHot() || inputs.isJournaled() ? inputs.lead() : () -> {}) {
             ReplicaAttempt attempt = ReplicaAttempt.run(this, replicas.primary(), given);
             if (replicas.isHot() && (reentered || alignment.hasChangedOthers(undoStart))) {
                 attempt.noteOutsideEffects();
@@ -425,7 +425,7 @@ final class ReplicaCall {
 
     /** Runs the call on a standby, with the primary's time and randomness. The caller ends the attempt. */
     ReplicaAttempt runOnStandby(Replica standby, @Nullable Object[] given) {
-        try (SameInputs.Use ignored = inputs.follow(standby.place().journal(), log.transaction() != null)) {
+        try (SameInputs.Use _ = inputs.follow(standby.place().journal(), log.transaction() != null)) {
             return ReplicaAttempt.run(this, standby, given);
         }
     }

@@ -98,7 +98,7 @@ final class ReplicaParts implements ObjectTable.Listener {
 
     /** Starts to watch all objects of the state. */
     void watchAll() {
-        long unused = writeAll(new GraphEncoding(table, NOWHERE, /* whole= */ true));
+        long _ = writeAll(new GraphEncoding(table, NOWHERE, /* whole= */ true));
     }
 
     private long writeAll(GraphEncoding encoding) {
@@ -117,7 +117,7 @@ final class ReplicaParts implements ObjectTable.Listener {
         for (Object each : arguments) {
             if (!OrderedCalls.isValue(each)) {
                 // One mutable argument suffices to encode the whole array, once.
-                long unused = new GraphEncoding(table, NOWHERE).root(arguments);
+                long _ = new GraphEncoding(table, NOWHERE).root(arguments);
                 table.release(); // Makes the table's references weak.
                 return;
             }
@@ -183,7 +183,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     public void written(Object object) {
         Marked marked = (Marked) object;
         // Keep watching the object, so that the next write is detected too.
-        boolean unused = changeTracker().keep(marked, changeTracker().number(marked));
+        boolean _ = changeTracker().keep(marked, changeTracker().number(marked));
         if (InstanceLock.of(self).isHeldByCurrentThread()) {
             return;
         }

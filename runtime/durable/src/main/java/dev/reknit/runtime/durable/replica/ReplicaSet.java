@@ -132,7 +132,7 @@ public final class ReplicaSet implements ObjectExtension {
         DurableObject standby = new DurableObject(
                 new NewObject(replica, context.type(), context.identity()),
                 primary.store(),
-                any -> context.types(),
+                _ -> context.types(),
                 CommandJournal::new);
         standby.standBy(primary, STANDBY);
         return standby;

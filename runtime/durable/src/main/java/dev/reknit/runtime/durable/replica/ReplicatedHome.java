@@ -65,7 +65,7 @@ public final class ReplicatedHome implements ObjectHome {
             store.vacate(member); // Lets the holder go if its object was removed, or if nothing else refers to it.
             // Runs the garbage collector, in case the holder is unreachable. If the holder stays, join() throws.
             if (identity.key() != null) {
-                boolean unused = ReachabilityCheck.hasTaken(() -> store.replica(member) == null);
+                boolean _ = ReachabilityCheck.hasTaken(() -> store.replica(member) == null);
             }
         }
     }
@@ -190,6 +190,6 @@ public final class ReplicatedHome implements ObjectHome {
 
     @Override
     public void delete(List<Identity> identities) {
-        boolean unused = store.remove(identities.stream().map(Identity::member).toList(), /* erase= */ true);
+        boolean _ = store.remove(identities.stream().map(Identity::member).toList(), /* erase= */ true);
     }
 }

@@ -257,7 +257,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     public byte @Nullable [] newState() {
         Function<Object, ?> by = Objects.requireNonNull(factory);
         Object key = Objects.requireNonNull(lookupKey);
-        try (Environment.Binding ignored = Environment.current() == environment ? null : environment.bind()) {
+        try (Environment.Binding _ = Environment.current() == environment ? null : environment.bind()) {
             return new StandIn(identity, store, environment).with(() -> by.apply(key), ReplicatedObject::save);
         }
     }
@@ -529,7 +529,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     private void reportReplaced(Field field) {
-        Reported reported = environment.part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()));
+        Reported reported = environment.part(Reported.class, _ -> new Reported(ConcurrentHashMap.newKeySet()));
         String name = ConstructedObjects.names(List.of(field));
         if (!isClosed() && reported.fields().add(name)) {
             environment.publish(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED.at(store, this, name));
@@ -556,7 +556,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     @Override
     public void exclusively(Runnable task) {
-        boolean unused = locked(() -> {
+        boolean _ = locked(() -> {
             task.run();
             return true;
         });
@@ -585,7 +585,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         @Nullable Object[] result = new Object[1];
         lock.lock();
         // Binding an environment disables the fast path of all guarded methods, so it is avoided if possible.
-        try (Environment.Binding ignored = Environment.current() == environment ? null : environment.bind()) {
+        try (Environment.Binding _ = Environment.current() == environment ? null : environment.bind()) {
             if (UndoLog.isOutside()) {
                 result[0] = task.get();
             } else {

@@ -73,7 +73,7 @@ public final class StandIn {
     public <T> @Nullable T with(Callable<?> construction, Function<ReplicatedObject, @Nullable T> task) {
         CURRENT.set(this);
         try {
-            Object unused = construction.call();
+            Object _ = construction.call();
             return replica == null ? null : task.apply(replica);
         } catch (Exception | LinkageError | VirtualMachineError | AssertionError failure) {
             return null; // The calls are kept, and an instance of the application reports the failure.

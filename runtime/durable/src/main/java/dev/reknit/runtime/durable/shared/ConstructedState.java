@@ -99,7 +99,7 @@ final class ConstructedState {
         this.types = durable.context().types();
         for (Object part : allParts(self)) {
             for (Field each : UnsavedFields.of(part.getClass()).resettable()) {
-                slots.computeIfAbsent(part, any -> new ArrayList<>()).add(new Slot(each, part));
+                slots.computeIfAbsent(part, _ -> new ArrayList<>()).add(new Slot(each, part));
             }
         }
         this.constructedImage = !durable.type().logsEffects() ? StateImage.of(self, types) : null;
@@ -130,7 +130,7 @@ final class ConstructedState {
      * and the possible caches of the kept parts, which the reload fills in place.
      */
     void resetForReload() {
-        resetToConstructed(self, any -> true);
+        resetToConstructed(self, _ -> true);
         keptParts().forEach(each -> resetToConstructed(each, UnsavedFields::mayBeCache));
         if (constructedImage != null) {
             constructedImage.fill(self);
@@ -139,7 +139,7 @@ final class ConstructedState {
 
     /** Resets all unsaved fields of the object. A state can catch up only if its parts have no caches. */
     void resetAfterCatchUp() {
-        resetToConstructed(self, any -> true);
+        resetToConstructed(self, _ -> true);
     }
 
     /** Resets fields of a part to their constructed values, or to those of a recovered part if it was added later. */

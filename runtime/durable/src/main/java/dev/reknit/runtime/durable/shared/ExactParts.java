@@ -163,7 +163,7 @@ final class ExactParts {
             isLarge = !changes.audit(copy.self, MAX_AUDIT_WORK);
         }
         if (isLarge && result != null && state().table().isKnown(result)) {
-            boolean unused = changes.audit(result, MAX_AUDIT_WORK);
+            boolean _ = changes.audit(result, MAX_AUDIT_WORK);
         }
         return edits;
     }
@@ -172,7 +172,7 @@ final class ExactParts {
     void acceptChanges() {
         Set<Object> edits = copy.foreignChanges().compareAll();
         edits.forEach(state().table()::watch);
-        edits.removeIf(any -> !isReported); // The reload must still replace a rejected part.
+        edits.removeIf(_ -> !isReported); // The reload must still replace a rejected part.
         isInitialized = true;
     }
 

@@ -449,7 +449,7 @@ final class ObjectCopy {
 
     /** Notes that a recovery has succeeded. */
     void recovered(Set<String> outboxesWithMessages) {
-        ForeignChanges unused = foreignChanges(); // Created now, to see the first record of a new object.
+        ForeignChanges _ = foreignChanges(); // Created now, to see the first record of a new object.
         durable.unsaved().table().reloaded().isShared = true;
         Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
         if (!isUpdating()) {
@@ -509,7 +509,7 @@ final class ObjectCopy {
 
     /** Notes that this process may have written a checkpoint. */
     void checkpointed() {
-        boolean unused = noteNewestFile();
+        boolean _ = noteNewestFile();
     }
 
     /** Returns whether the newest checkpoint file has changed. */
@@ -528,7 +528,7 @@ final class ObjectCopy {
     /** Notes the result of a getter, which cannot have made a copy. Needs no lock. */
     void returnedByGetter(@Nullable Object result) {
         exact.returned(result);
-        if (!hasExposedCollection && ResultKinds.exposesCollection(result, any -> true)) {
+        if (!hasExposedCollection && ResultKinds.exposesCollection(result, _ -> true)) {
             hasExposedCollection = true;
         }
     }
@@ -536,7 +536,7 @@ final class ObjectCopy {
     /** Notes the result of a call. A collection in it matters only if it is a part, now or after the commit. */
     void returnedByCall(Object result) {
         exact.returned(result);
-        if (!hasExposedCollection && ResultKinds.exposesCollection(result, any -> true)) {
+        if (!hasExposedCollection && ResultKinds.exposesCollection(result, _ -> true)) {
             noteIfPart(result);
             unsavedResult = isOpen(changes()) ? result : null;
         }

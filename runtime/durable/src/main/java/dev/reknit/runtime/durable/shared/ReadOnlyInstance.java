@@ -46,7 +46,7 @@ final class ReadOnlyInstance {
                     .begin(reader.identity(), reader.type().formerNames()));
             Recovery recovery = new Recovery(reader.calls(), instance);
             recovery.load();
-            var unused = recovery.replay();
+            var _ = recovery.replay();
             if (ObjectCopy.isSaved(reader)) {
                 AfterRecoveryStep.recovered(instance); // Runs the @AfterRecovery methods.
             }

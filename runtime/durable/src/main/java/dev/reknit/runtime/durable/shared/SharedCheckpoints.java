@@ -59,7 +59,7 @@ final class SharedCheckpoints {
                     reason == CheckpointReason.ASKED || reason == CheckpointReason.SHUTDOWN,
                     limitNanos -> checkpointOrReport(reason, evenIfUnchanged, limitNanos));
             if (reason == CheckpointReason.LOG_SIZE) {
-                var unused = written.whenComplete((done, failure) -> sizeCheckpointRequested.set(false));
+                var _ = written.whenComplete((done, failure) -> sizeCheckpointRequested.set(false));
             }
             return written;
         } catch (Error notStarted) {

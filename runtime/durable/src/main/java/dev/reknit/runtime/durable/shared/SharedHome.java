@@ -526,7 +526,7 @@ public final class SharedHome extends StoreHome implements ViewContributor {
     // ---- locks and lookups
 
     private <T> T withIdentityLock(Identity identity, Supplier<T> task) {
-        ReentrantLock lock = identityLocks.get(identity, any -> new ReentrantLock());
+        ReentrantLock lock = identityLocks.get(identity, _ -> new ReentrantLock());
         lock.lock();
         try {
             return task.get();

@@ -423,7 +423,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     void commitLater(Runnable then) {
         // After a failure, the database that has decided the transaction keeps its outcome for the next load.
-        var unused = background.submit(
+        var _ = background.submit(
                 /* isAwaited= */ false, limitNanos -> {
                     // An empty transaction commits the records that wait in the image. An ended object is not locked.
                     if (lockedWithin(limitNanos, this::isRetained)) {
@@ -676,6 +676,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public void evicted() {
-        var unused = request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false);
+        var _ = request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false);
     }
 }

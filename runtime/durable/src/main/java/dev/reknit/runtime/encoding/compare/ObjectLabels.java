@@ -191,7 +191,7 @@ final class ObjectLabels {
     }
 
     boolean isSmall(Object object) {
-        long unused = ofContents(object); // Exhausts the budget unless the object is small.
+        long _ = ofContents(object); // Exhausts the budget unless the object is small.
         return wasSmall();
     }
 

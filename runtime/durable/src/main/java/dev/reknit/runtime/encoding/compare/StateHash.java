@@ -211,8 +211,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
                     return 1;
                 }
             }
-            classes.computeIfAbsent(
-                    object.type(), any -> object.fields().keySet().hashCode());
+            classes.computeIfAbsent(object.type(), _ -> object.fields().keySet().hashCode());
             return Digest.mix(object.type().hashCode(), hashFields(object.fields()));
         }
 

@@ -73,7 +73,7 @@ public final class StateImage {
 
     private static List<Object> partsOf(Object self, StateTypes types) {
         GraphEncoding encoding = encoding(types, (type, bytes, length) -> {});
-        long unused = encoding.root(self);
+        long _ = encoding.root(self);
         return encoding.written();
     }
 

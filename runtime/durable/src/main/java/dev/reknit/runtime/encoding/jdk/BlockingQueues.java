@@ -46,9 +46,9 @@ final class BlockingQueues {
                         (from, size) ->
                                 new PriorityBlockingQueue<>(Math.max(1, size), MutableCollections.comparator(from))),
                 /* comparesElements= */ true);
-        add(DelayQueue.class, Basis.sized(any -> new DelayQueue<>()), /* comparesElements= */ true);
-        add(LinkedTransferQueue.class, Basis.sized(any -> new LinkedTransferQueue<>()), /* comparesElements= */ false);
-        add(SynchronousQueue.class, Basis.sized(any -> new SynchronousQueue<>()), /* comparesElements= */ false);
+        add(DelayQueue.class, Basis.sized(_ -> new DelayQueue<>()), /* comparesElements= */ true);
+        add(LinkedTransferQueue.class, Basis.sized(_ -> new LinkedTransferQueue<>()), /* comparesElements= */ false);
+        add(SynchronousQueue.class, Basis.sized(_ -> new SynchronousQueue<>()), /* comparesElements= */ false);
     }
 
     private BlockingQueues() {}

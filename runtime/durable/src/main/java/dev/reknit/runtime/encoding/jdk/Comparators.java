@@ -44,7 +44,7 @@ final class Comparators {
     private Comparators() {}
 
     private static void constant(String name, Comparator<?> value) {
-        ALL.put(value.getClass(), BuiltIn.value(value.getClass(), name, "", (any, to) -> {}, from -> value));
+        ALL.put(value.getClass(), BuiltIn.value(value.getClass(), name, "", (_, to) -> {}, from -> value));
     }
 
     /** Returns the wrapped comparator, or null. For {@code nullsFirst}, only the serialized form reveals it. */

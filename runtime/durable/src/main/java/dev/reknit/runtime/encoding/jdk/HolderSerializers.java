@@ -139,7 +139,7 @@ final class HolderSerializers {
         Iterator<@Nullable Object> values = Arrays.asList(forTrue, forFalse).iterator();
         return Stream.empty()
                 .collect(Collectors.partitioningBy(
-                        any -> true, Collector.of(values::next, (all, each) -> {}, (all, others) -> all)));
+                        _ -> true, Collector.of(values::next, (all, each) -> {}, (all, others) -> all)));
     }
 
     private static void putEntry(Map.Entry<?, ?> entry, StateWriter to) {

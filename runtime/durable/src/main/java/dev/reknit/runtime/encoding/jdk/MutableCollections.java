@@ -40,26 +40,26 @@ final class MutableCollections {
         return switch (name) {
             case "java.util.ArrayList" -> list("java.util.ArrayList", TrackedArrayList.class, TrackedArrayList::new);
             case "java.util.LinkedList" ->
-                list("java.util.LinkedList", TrackedLinkedList.class, any -> new TrackedLinkedList<>());
+                list("java.util.LinkedList", TrackedLinkedList.class, _ -> new TrackedLinkedList<>());
             case "java.util.ArrayDeque" ->
                 list("java.util.ArrayDeque", TrackedArrayDeque.class, TrackedArrayDeque::new);
             case "java.util.concurrent.ConcurrentLinkedQueue" ->
                 list(
                         "java.util.concurrent.ConcurrentLinkedQueue",
                         TrackedConcurrentLinkedQueue.class,
-                        any -> new TrackedConcurrentLinkedQueue<>());
+                        _ -> new TrackedConcurrentLinkedQueue<>());
             case "java.util.concurrent.CopyOnWriteArrayList" ->
                 list(
                         "java.util.concurrent.CopyOnWriteArrayList",
                         TrackedCopyOnWriteArrayList.class,
-                        any -> new TrackedCopyOnWriteArrayList<>());
+                        _ -> new TrackedCopyOnWriteArrayList<>());
             case "java.util.Vector" -> list("java.util.Vector", java.util.Vector.class, java.util.Vector::new);
-            case "java.util.Stack" -> list("java.util.Stack", java.util.Stack.class, any -> new java.util.Stack<>());
+            case "java.util.Stack" -> list("java.util.Stack", java.util.Stack.class, _ -> new java.util.Stack<>());
             case "java.util.concurrent.ConcurrentLinkedDeque" ->
                 list(
                         "java.util.concurrent.ConcurrentLinkedDeque",
                         java.util.concurrent.ConcurrentLinkedDeque.class,
-                        any -> new java.util.concurrent.ConcurrentLinkedDeque<>());
+                        _ -> new java.util.concurrent.ConcurrentLinkedDeque<>());
             case "java.util.HashSet" ->
                 set(
                         "java.util.HashSet",
@@ -69,7 +69,7 @@ final class MutableCollections {
                 set(
                         "java.util.concurrent.CopyOnWriteArraySet",
                         TrackedCopyOnWriteArraySet.class,
-                        any -> new TrackedCopyOnWriteArraySet<>());
+                        _ -> new TrackedCopyOnWriteArraySet<>());
             case "java.util.HashMap" ->
                 map(
                         "java.util.HashMap",

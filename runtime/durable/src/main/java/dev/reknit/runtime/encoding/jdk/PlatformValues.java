@@ -89,7 +89,7 @@ final class PlatformValues {
                             date.setTime(from.takeLong());
                             if (hasNanos) {
                                 int nanos = from.takeInt();
-                                Object unused = reflect(() ->
+                                Object _ = reflect(() ->
                                         type.getMethod("setNanos", int.class).invoke(date, nanos));
                             }
                         }));

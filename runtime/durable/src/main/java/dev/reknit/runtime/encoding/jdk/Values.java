@@ -224,6 +224,6 @@ final class Values {
     }
 
     private static Serializer constant(String name, Object value) {
-        return BuiltIn.value(value.getClass(), name, "", (any, to) -> {}, from -> value);
+        return BuiltIn.value(value.getClass(), name, "", (_, to) -> {}, from -> value);
     }
 }

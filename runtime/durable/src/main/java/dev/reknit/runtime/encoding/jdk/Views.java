@@ -140,7 +140,7 @@ public final class Views extends Serializer {
         }
         // In place of a view of a random-access list, it has a new view of the same list each time.
         boolean mayBeNew = backing instanceof List && ALL.containsKey(backing.getClass());
-        return mayBeNew ? Copies.BY_VIEW.computeIfAbsent(view, any -> backing) : backing;
+        return mayBeNew ? Copies.BY_VIEW.computeIfAbsent(view, _ -> backing) : backing;
     }
 
     /**

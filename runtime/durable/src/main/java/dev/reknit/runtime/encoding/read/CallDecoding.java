@@ -100,7 +100,7 @@ public final class CallDecoding {
         List<Difference> found = new ArrayList<>();
         for (StoredClass each : stored.classes()) {
             try {
-                var unused = ResolvedClass.of(each).serializer(types);
+                var _ = ResolvedClass.of(each).serializer(types);
                 found.addAll(Renames.ofFields(each, types));
             } catch (StateReadException changed) {
                 found.add(new Difference(

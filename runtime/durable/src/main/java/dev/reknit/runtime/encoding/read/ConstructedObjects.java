@@ -188,7 +188,7 @@ public final class ConstructedObjects {
             recoveredFinals.pairIndirectly();
         }
         while (!afterFinals.isEmpty()) {
-            afterFinals.remove(afterFinals.size() - 1).run();
+            afterFinals.removeLast().run();
         }
     }
 

@@ -121,7 +121,7 @@ final class ConvertedCollections {
             value = toSet ? convertToSet(number, saved) : convertToList(number, slot, field);
         } else if (!neededToCreate.isEmpty()) {
             // A collection without contents of its own is a view, whose last reference is the collection behind it.
-            value = convertView(number, neededToCreate.get(neededToCreate.size() - 1), field, toSet);
+            value = convertView(number, neededToCreate.getLast(), field, toSet);
         } else {
             return null;
         }

@@ -209,7 +209,7 @@ final class DeferredContents {
     /** Fills all deferred collections. */
     void resumeAll() {
         while (!waitingInOrder.isEmpty() || !postponed.isEmpty()) {
-            resumeIfWaiting((waitingInOrder.isEmpty() ? postponed : waitingInOrder).removeFirst().slot, any -> false);
+            resumeIfWaiting((waitingInOrder.isEmpty() ? postponed : waitingInOrder).removeFirst().slot, _ -> false);
         }
     }
 
@@ -244,7 +244,7 @@ final class DeferredContents {
                 addRemainingContents(stack.pop().waiting);
                 continue;
             }
-            int slot = last.toVisit.remove(last.toVisit.size() - 1);
+            int slot = last.toVisit.removeLast();
             if (!visited.get(slot)) {
                 visited.set(slot);
                 collectReferences(slot, last.toVisit);

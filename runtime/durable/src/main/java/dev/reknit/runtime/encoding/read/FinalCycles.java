@@ -64,7 +64,7 @@ final class FinalCycles {
             }
         });
         return !found.isEmpty()
-                && open.computeIfAbsent(target, any -> new ArrayList<>()).addAll(found);
+                && open.computeIfAbsent(target, _ -> new ArrayList<>()).addAll(found);
     }
 
     private boolean hasFields(int slot) {

@@ -252,7 +252,7 @@ final class FinalFields {
         Descriptor now = current.descriptor();
         // An unwoven class must have the saved name, now or formerly, and still be saved by fields or by its form.
         if (current instanceof FormSerializer || current instanceof FieldsSerializer || Form.of(saved) != null) {
-            Shape ownShape = current.shapes().get(current.shapes().size() - 1);
+            Shape ownShape = current.shapes().getLast();
             return ownShape.isNamed(saved.name()) && now.kind() == saved.kind();
         }
         // A woven class must be the same. Each class has only one serializer.
@@ -303,7 +303,7 @@ final class FinalFields {
         for (Object each : constructed) {
             List<@Nullable String> values = new ArrayList<>();
             compared.forEach(field -> values.add(plainValue(each, field)));
-            index.computeIfAbsent(values, any -> new ArrayList<>(1)).add(each);
+            index.computeIfAbsent(values, _ -> new ArrayList<>(1)).add(each);
         }
         return slot -> {
             StateReader in = new StateReader(loader);

@@ -135,7 +135,7 @@ public final class GraphDecoding {
         }
         // Then hold the untracked objects weakly, and fingerprint them by a comparison whose result is ignored.
         table.release();
-        table.compare(any -> false, changed -> {});
+        table.compare(_ -> false, changed -> {});
         return isUnchanged;
     }
 

@@ -90,7 +90,7 @@ final class LoadOrder {
             }
             // A reload of a shared object then updates the live parts that it keeps. Each may queue more work.
         } while (loader.reuse != null && loader.reuse.updateNext());
-        boolean unused = loader.deferred.setFilling(before);
+        boolean _ = loader.deferred.setFilling(before);
     }
 
     private void loadOrPostpone(int slot) {
@@ -157,7 +157,7 @@ final class LoadOrder {
             if (next < 0) { // The complement of a slot, pushed below: all that it refers to has been visited.
                 int slot = ~next;
                 if (eager.has(slot) && !underWay.get(slot) && !eager.fillingNeedsOneOf(slot, underWay)) {
-                    Object unused = loader.object(stored.slots().number(slot)); // Creates and queues the object.
+                    Object _ = loader.object(stored.slots().number(slot)); // Creates and queues the object.
                 }
             } else if (!visitedDeepestFirst.get(next) && !isSavedByFields(next)) {
                 visitedDeepestFirst.set(next);

@@ -235,7 +235,7 @@ public final class ObjectLoader implements ReadContext {
         slots.objects[slot] = live;
         restored.set(slot);
         runsCallbacks = false;
-        Object unused = ApplicationCode.run(() -> {
+        Object _ = ApplicationCode.run(() -> {
             StateReader.Place place = enter(slot);
             reader.begin(StoredClass.NONE);
             for (Shape.Field each : type.fields()) {

@@ -94,7 +94,7 @@ final class OrderedSplices implements PieceTable.Observer {
     boolean isDirect(PieceTable edited) {
         if (isMap && splices.stream().anyMatch(Splice::replacesValuesOnly)) {
             ByteInput fields = edited.fields();
-            int unused = fields.signedInt(); // Skips the size. The next field says whether the map is access-ordered.
+            int _ = fields.signedInt(); // Skips the size. The next field says whether the map is access-ordered.
             return areAllDirect && !fields.bool(); // In an access-ordered map, replacing a value would move its key.
         }
         return areAllDirect;
@@ -127,7 +127,7 @@ final class OrderedSplices implements PieceTable.Observer {
 
     private static void apply(Deque<@Nullable Object> deque, Splice splice, List<@Nullable Object> added) {
         for (int i = 0; i < splice.removedCount; i++) {
-            Object unused = splice.isAtEnd ? deque.removeLast() : deque.removeFirst();
+            Object _ = splice.isAtEnd ? deque.removeLast() : deque.removeFirst();
         }
         for (int i = 0; i < added.size(); i++) {
             if (splice.isAtEnd) {

@@ -138,7 +138,7 @@ final class PatchEntries {
             throw declined("changes of a part that another object may hold");
         }
 
-        Object unused = ApplicationCode.run(() -> {
+        Object _ = ApplicationCode.run(() -> {
             changeLiveObjects(wholeCount);
             return true;
         });
@@ -320,7 +320,7 @@ final class PatchEntries {
             int length = reader.count();
             // Final fields come first, and are not assigned.
             if (index < type.finals()) {
-                int unused = reader.skip(length);
+                int _ = reader.skip(length);
                 continue;
             }
             Field field = serializer.field(index);
@@ -399,7 +399,7 @@ final class PatchEntries {
         int width = type.contents().size;
         if (width > 0) {
             checkSameLength(reader.left() / width, removed);
-            int unused = Primitives.copyIn(reader, collection, index, width);
+            int _ = Primitives.copyIn(reader, collection, index, width);
             return;
         }
         List<@Nullable Object> added = new ArrayList<>();
@@ -468,7 +468,7 @@ final class PatchEntries {
     /** Watches an object again. For an object that cannot report its writes, that means taking its fingerprint. */
     private void markSaved(Object object, long number) {
         table.watch(object, number);
-        boolean unused = table.isChanged(object, /* otherwise= */ false); // Renews the fingerprint.
+        boolean _ = table.isChanged(object, /* otherwise= */ false); // Renews the fingerprint.
         patch.add(object);
         onChanged.accept(object);
     }

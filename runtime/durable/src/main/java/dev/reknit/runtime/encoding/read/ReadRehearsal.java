@@ -78,7 +78,7 @@ public final class ReadRehearsal {
      * @throws StateReadException if recovery would reject the state
      */
     public void fill(Object root, long number) {
-        Object unused = ApplicationCode.run(() -> {
+        Object _ = ApplicationCode.run(() -> {
             loader.prepare(root);
             int slot = stored.slot(number);
             Serializer saved = loader.serializer(stored.typeOf(slot));
@@ -213,9 +213,9 @@ public final class ReadRehearsal {
         try {
             for (Shape.Field each : type.fields().subList(0, type.finals)) {
                 if (each.letter() == 'L' && in.isAtObject()) {
-                    Serializer unused = loader.serializer(stored.typeOf(stored.slot(in.objectNumber())));
+                    Serializer _ = loader.serializer(stored.typeOf(stored.slot(in.objectNumber())));
                 } else {
-                    Object unused = in.boxed(each.letter());
+                    Object _ = in.boxed(each.letter());
                 }
             }
             return true;
@@ -242,7 +242,7 @@ public final class ReadRehearsal {
     private void checkContents(Field field, Object saved) {
         Class<?> container = saved instanceof Map ? Map.class : Iterable.class;
         ResolvedType declared = ResolvedType.of(field.getGenericType(), Map.of());
-        Object unused = new ElementTypes(Variable.of(field))
+        Object _ = new ElementTypes(Variable.of(field))
                 .convert(new ResolvedType(container, declared.argumentsAs(container)), saved);
         if (Set.class.isAssignableFrom(field.getType())
                 && saved instanceof Collection<?> all

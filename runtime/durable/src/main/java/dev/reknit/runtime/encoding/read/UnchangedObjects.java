@@ -78,7 +78,7 @@ final class UnchangedObjects {
             List<Object> ofClass = byClass.get(serializer);
             Map<Field, @Nullable Object> saved = ofClass == null ? null : read(slot, serializer);
             if (ofClass != null && saved != null) {
-                List<Object> alike = indexes.computeIfAbsent(type, any -> index(ofClass, saved.keySet()))
+                List<Object> alike = indexes.computeIfAbsent(type, _ -> index(ofClass, saved.keySet()))
                         .getOrDefault(key(saved.keySet(), saved::get), List.of());
                 if (alike.size() == 1) {
                     bindIfUnchanged(slot, alike.get(0), saved);
@@ -142,7 +142,7 @@ final class UnchangedObjects {
                 continue;
             }
             if (isSavedByFields(serializer) && needsIdentity(each)) {
-                byClass.computeIfAbsent(serializer, any -> new ArrayList<>(1)).add(each);
+                byClass.computeIfAbsent(serializer, _ -> new ArrayList<>(1)).add(each);
             }
             partsOf(each, serializer).stream().filter(Objects::nonNull).forEach(toVisit::add);
         }
@@ -179,7 +179,7 @@ final class UnchangedObjects {
     private static Map<List<@Nullable Object>, List<Object>> index(List<Object> objects, Set<Field> fields) {
         Map<List<@Nullable Object>, List<Object>> index = new HashMap<>();
         for (Object each : objects) {
-            index.computeIfAbsent(key(fields, field -> Instances.get(field, each)), any -> new ArrayList<>(1))
+            index.computeIfAbsent(key(fields, field -> Instances.get(field, each)), _ -> new ArrayList<>(1))
                     .add(each);
         }
         return index;
@@ -231,7 +231,7 @@ final class UnchangedObjects {
             });
             for (int slot = 0; slot < stored.slots().count(); slot++) {
                 if (stored.slots().classes[slot] != 0) {
-                    scan.object(stored, slot, any -> {});
+                    scan.object(stored, slot, _ -> {});
                 }
             }
             storedNames = names;

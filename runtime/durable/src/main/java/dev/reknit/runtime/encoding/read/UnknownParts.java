@@ -90,7 +90,7 @@ final class UnknownParts {
                 toMarkUnknown.add(slot);
             }
             for (int each : targets) {
-                holders.computeIfAbsent(each, any -> new ArrayList<>()).add(slot);
+                holders.computeIfAbsent(each, _ -> new ArrayList<>()).add(slot);
                 if (unknown.get(each)) {
                     toMarkUnknown.add(slot);
                 } else if (!decided.get(each)) {

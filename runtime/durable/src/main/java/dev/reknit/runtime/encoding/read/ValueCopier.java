@@ -69,8 +69,8 @@ public final class ValueCopier {
      * such as streams, count as alike.
      */
     public boolean areAlike(Object one, Object other) {
-        byte[] first = encode(one, any -> false);
-        byte[] second = encode(other, any -> false);
+        byte[] first = encode(one, _ -> false);
+        byte[] second = encode(other, _ -> false);
         if (first != null || second != null) {
             return Arrays.equals(first, second);
         }

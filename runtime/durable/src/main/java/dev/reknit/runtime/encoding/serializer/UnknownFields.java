@@ -89,15 +89,15 @@ public final class UnknownFields {
         private static Descriptor extend(Descriptor own, List<Kept> more) {
             List<Shape> levels = new ArrayList<>(own.levels());
             for (Kept each : more) {
-                Shape last = levels.get(levels.size() - 1);
+                Shape last = levels.getLast();
                 List<Shape.Field> fields = new ArrayList<>();
                 if (last.name().equals(each.level())) {
-                    fields.addAll(levels.remove(levels.size() - 1).fields());
+                    fields.addAll(levels.removeLast().fields());
                 }
                 fields.add(new Shape.Field(each.field().name(), each.field().type(), /* isFinal= */ false));
                 levels.add(new Shape(each.level(), List.of(), List.copyOf(fields)));
             }
-            if (!levels.get(levels.size() - 1).name().equals(own.name())) {
+            if (!levels.getLast().name().equals(own.name())) {
                 levels.add(new Shape(own.name(), List.of(), List.of())); // The last level names the class.
             }
             Contents contents = own.kind() == Kind.OBJECT ? own.contents() : Contents.NONE;

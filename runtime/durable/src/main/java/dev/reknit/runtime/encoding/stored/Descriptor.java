@@ -41,7 +41,7 @@ public record Descriptor(
 
     /** The name of the class in the store. */
     public String name() {
-        return levels.get(levels.size() - 1).name();
+        return levels.getLast().name();
     }
 
     /**

@@ -92,7 +92,7 @@ final class EditedCollection {
         int from = in.at;
         int count = 0;
         for (; !in.atEnd(); count++) {
-            int unused = in.skipBlock();
+            int _ = in.skipBlock();
         }
         in.at = from;
         return count;

@@ -187,7 +187,7 @@ public final class StoredGraph {
             if (type == DescriptorTable.CHANGES && length > 0 && in.bytes[from] >= EditEntries.EDITS) {
                 collectEdit(slot, part, new ByteInput(in.bytes, from, from + length));
             } else if (type < DescriptorTable.FIRST) {
-                chunks.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Chunk(type, part, from, from + length));
+                chunks.computeIfAbsent(slot, _ -> new ArrayList<>()).add(new Chunk(type, part, from, from + length));
             } else {
                 replaceObject(slot, type, part, from, from + length);
             }
@@ -359,18 +359,18 @@ public final class StoredGraph {
         switch (entry.bytes[entry.at]) {
             case EditEntries.EDITS, EditEntries.REVISION -> {
                 supersededBytes += entry.left();
-                edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
+                edited.computeIfAbsent(slot, _ -> new EditedCollection(slots.number(slot)))
                         .read(entry, () -> takeBody(slot, entry), observer == null ? null : observer::splice);
             }
             case EditEntries.STORED_KEYS -> {
                 byStoredKey.set(slot);
-                chunks.computeIfAbsent(slot, any -> new ArrayList<>())
+                chunks.computeIfAbsent(slot, _ -> new ArrayList<>())
                         .add(new Chunk(DescriptorTable.CHANGES, part, entry.at + 1, entry.end));
             }
             case EditEntries.FIELDS -> {
                 supersededBytes += entry.left();
                 entry.at++;
-                editedFields.computeIfAbsent(slot, any -> new EditedFields()).read(entry);
+                editedFields.computeIfAbsent(slot, _ -> new EditedFields()).read(entry);
             }
             default -> throw entry.damaged("changes of kind " + entry.bytes[entry.at] + "; allowed: 0 to 5");
         }
@@ -433,7 +433,7 @@ public final class StoredGraph {
         List<Integer> ends = contents.cuts();
         slots.record(slot, slots.classes[slot], part, 0, ends.get(0));
         for (int i = 1; i < ends.size(); i++) {
-            chunks.computeIfAbsent(slot, any -> new ArrayList<>())
+            chunks.computeIfAbsent(slot, _ -> new ArrayList<>())
                     .add(i - 1, new Chunk(DescriptorTable.MORE, part, ends.get(i - 1), ends.get(i)));
         }
     }
@@ -462,7 +462,7 @@ public final class StoredGraph {
         supersede(slot);
         slots.record(slot, slots.classes[slot], addPart(encoded.get(0)), 0, encoded.get(0).length);
         for (byte[] each : encoded.subList(1, encoded.size())) {
-            chunks.computeIfAbsent(slot, any -> new ArrayList<>())
+            chunks.computeIfAbsent(slot, _ -> new ArrayList<>())
                     .add(new Chunk(DescriptorTable.MORE, addPart(each), 0, each.length));
         }
     }

@@ -103,7 +103,7 @@ public final class AfterRecoveryStep {
     public static void recovered(Object object) {
         for (Method each : of(object.getClass()).callbacks) {
             try {
-                Object unused = each.invoke(object);
+                Object _ = each.invoke(object);
             } catch (InvocationTargetException thrown) {
                 throw new StateReadException(
                         each + ", which is called after recovery, throws " + thrown.getCause(), thrown.getCause());

@@ -160,14 +160,14 @@ public final class ConstantSerializer extends Serializer {
         if (known == null) {
             ConstantData data = object instanceof Saveable ? ConstantData.of(object) : null;
             Serializer found = data == null ? this : reading(List.of(name, data.classes(), data.objects()));
-            known = writers.computeIfAbsent(name, any -> found);
+            known = writers.computeIfAbsent(name, _ -> found);
         }
         return known;
     }
 
     /** Returns the serializer of a stored constant, given the {@link Descriptor#constants} of its description. */
     public Serializer reading(List<String> stored) {
-        return stored.isEmpty() ? this : byData.computeIfAbsent(stored, any -> new ConstantWithData(this, stored));
+        return stored.isEmpty() ? this : byData.computeIfAbsent(stored, _ -> new ConstantWithData(this, stored));
     }
 
     /** Returns whether a descriptor was written by this kind of serializer. */

@@ -45,7 +45,7 @@ final class ConstantWithData extends Serializer {
 
     @Override
     public Object make(StateReader from) {
-        String unused = from.takeText();
+        String _ = from.takeText();
         Object known = resolved;
         if (known == null) {
             known = remember(resolve(from.graph()));

@@ -65,7 +65,7 @@ public final class ElementTypes {
         }
         Object contents = Serializers.withoutOverrides(value);
         if (contents != value) { // The view is converted in place.
-            Object unused = convertContents(declared, contents);
+            Object _ = convertContents(declared, contents);
             return value;
         }
         List<ResolvedType> arguments = declared.argumentsAs(container(value));
@@ -80,7 +80,7 @@ public final class ElementTypes {
                 return now == optional.orElse(null) ? value : Optional.ofNullable(now);
             } else if (value instanceof AtomicReference<?> holder && arguments.size() == 1) {
                 Object before = holder.get();
-                boolean unused = ((AtomicReference<@Nullable Object>) holder)
+                boolean _ = ((AtomicReference<@Nullable Object>) holder)
                         .compareAndSet(before, convert(arguments.get(0), before));
             }
             return value;

@@ -169,7 +169,7 @@ public sealed class FieldsSerializer extends Serializer permits CollectionSubcla
     public void refill(Object existing, StateReader from) {
         for (int i = 0; i < finalFieldCount; i++) {
             if (fields.get(i).getType().isPrimitive()) {
-                @Nullable Object[] unused = from.takeAll(descriptor().fields().subList(i, i + 1));
+                @Nullable Object[] _ = from.takeAll(descriptor().fields().subList(i, i + 1));
             } else {
                 from.refill(Instances.get(fields.get(i), existing));
             }

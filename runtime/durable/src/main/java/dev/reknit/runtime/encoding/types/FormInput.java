@@ -101,7 +101,7 @@ final class FormInput extends ObjectInputStream {
             if (target instanceof Externalizable external) {
                 external.readExternal(in);
             } else if (readObject != null) {
-                Object unused = SerialClass.call(readObject, target, in);
+                Object _ = SerialClass.call(readObject, target, in);
             } else {
                 in.defaultReadObject();
             }

@@ -49,7 +49,7 @@ final class FormOutput extends ObjectOutputStream {
             if (source instanceof Externalizable external) {
                 external.writeExternal(out);
             } else if (writeObject != null) {
-                Object unused = SerialClass.call(writeObject, source, out);
+                Object _ = SerialClass.call(writeObject, source, out);
             } else {
                 out.defaultWriteObject();
             }

@@ -176,7 +176,7 @@ final class FormReader {
         for (SerialClass.Level each : added) {
             Method initializer = each.readObjectNoData();
             if (initializer != null) {
-                Object unused = SerialClass.call(initializer, object);
+                Object _ = SerialClass.call(initializer, object);
             }
         }
     }

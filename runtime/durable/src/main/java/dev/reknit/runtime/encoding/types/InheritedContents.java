@@ -99,7 +99,7 @@ final class InheritedContents {
 
         @Override
         public void clear() {
-            Object unused = call("clear", object, null, null);
+            Object _ = call("clear", object, null, null);
         }
     }
 
@@ -139,7 +139,7 @@ final class InheritedContents {
 
         @Override
         public void clear() {
-            Object unused = call("clear", object, null, null);
+            Object _ = call("clear", object, null, null);
         }
     }
 }

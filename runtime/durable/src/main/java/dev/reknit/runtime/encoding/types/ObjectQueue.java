@@ -114,7 +114,7 @@ public final class ObjectQueue {
     /** Takes all queued objects. */
     public void clear() {
         while (!isEmpty()) {
-            Object unused = take();
+            Object _ = take();
         }
     }
 

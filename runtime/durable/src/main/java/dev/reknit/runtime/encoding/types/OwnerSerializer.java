@@ -14,7 +14,7 @@ final class OwnerSerializer extends Serializer {
         @Override
         protected Serializer computeValue(Class<?> type) {
             Serializer state = Serializers.of(type);
-            Shape own = state.shapes().get(state.shapes().size() - 1);
+            Shape own = state.shapes().getLast();
             return new OwnerSerializer(type, new Shape(own.name(), own.formerNames(), List.of(KEY)));
         }
     };

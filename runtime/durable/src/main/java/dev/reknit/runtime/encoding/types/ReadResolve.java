@@ -14,8 +14,8 @@ final class ReadResolve {
         @Override
         protected Optional<Method> computeValue(Class<?> type) {
             return Optional.ofNullable(SerialClass.inherited(type, "readResolve"))
-                    .filter(any -> Serializers.of(type).descriptor().isFixed())
-                    .filter(any -> !AfterRecoveryStep.of(type).hasCallbacks());
+                    .filter(_ -> Serializers.of(type).descriptor().isFixed())
+                    .filter(_ -> !AfterRecoveryStep.of(type).hasCallbacks());
         }
     };
 
@@ -29,7 +29,7 @@ final class ReadResolve {
             return made;
         }
         if (!Serializers.isInline(made)) {
-            boolean unused = from.foundEager(); // The method may use the parts of the object.
+            boolean _ = from.foundEager(); // The method may use the parts of the object.
             from.finishParts();
         }
         String name = "The method readResolve of " + made.getClass().getName();

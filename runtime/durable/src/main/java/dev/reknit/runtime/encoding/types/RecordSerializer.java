@@ -83,7 +83,7 @@ final class RecordSerializer extends Serializer {
                     .map(RecordComponent::getType)
                     .allMatch(each -> each.isRecord() ? holdsValuesOnly(each) : Serializers.isValue(each));
         } finally {
-            underWay.remove(underWay.size() - 1);
+            underWay.removeLast();
         }
     }
 

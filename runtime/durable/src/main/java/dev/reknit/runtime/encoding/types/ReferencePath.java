@@ -108,7 +108,7 @@ public final class ReferencePath {
         String advice = messages == null || refusals >= MAX_REFUSALS ? null : adviceFor(value, types);
         if (messages != null && advice != null) {
             messages.computeIfAbsent(
-                    advice, any -> path(last) + " refers to " + refusal.getMessage() + "; or, " + advice);
+                    advice, _ -> path(last) + " refers to " + refusal.getMessage() + "; or, " + advice);
         } else {
             add(refusal, last);
         }
@@ -137,7 +137,7 @@ public final class ReferencePath {
                 last, holder -> holder instanceof Record || OmittedFields.hasFields(Serializers.of(holder.getClass())));
         if (named == null || !isOfLibrary(named)) {
             Object key = named == null ? "" : List.of(holder(named).getClass(), named.reference);
-            messages.computeIfAbsent(key, any -> path(last) + " refers to " + withRemedy(refusal, named, last));
+            messages.computeIfAbsent(key, _ -> path(last) + " refers to " + withRemedy(refusal, named, last));
             return;
         }
         Step declarable = nearest(
@@ -156,7 +156,7 @@ public final class ReferencePath {
         // The serializer's advice to annotate the field would drop the whole object of the library.
         String reason = found.replaceFirst(": [^:]*@Ephemeral.*", "");
         messages.computeIfAbsent(
-                field != null ? field : reason, any -> path(last) + " refers to " + reason + "; " + remedy);
+                field != null ? field : reason, _ -> path(last) + " refers to " + reason + "; " + remedy);
     }
 
     /** Returns the last step of a path whose holder passes a test; null if there is none. */

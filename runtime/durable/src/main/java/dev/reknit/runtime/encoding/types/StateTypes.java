@@ -367,7 +367,7 @@ public final class StateTypes {
                 Descriptor type = each.descriptor;
                 boolean mayBeOfLibrary = type.kind() == Kind.OBJECT || Form.of(type) != null;
                 if (mayBeOfLibrary && !byName.containsKey(type.name())) {
-                    Class<?> unused = admitLibraryClass(type.name());
+                    Class<?> _ = admitLibraryClass(type.name());
                 }
             }
         } while (byName.size() != before);
@@ -449,7 +449,7 @@ public final class StateTypes {
         Serializer serializer = Serializers.of(type);
         if (!(serializer instanceof RefusedSerializer) && !serializer.shapes().isEmpty()) {
             // The last shape is that of the class itself; those before it are its superclasses.
-            Shape shape = serializer.shapes().get(serializer.shapes().size() - 1);
+            Shape shape = serializer.shapes().getLast();
             byName.put(shape.name(), type);
             shape.formerNames().forEach(former -> byName.putIfAbsent(former, type));
         }

@@ -263,7 +263,7 @@ public class StateWriter extends ByteOutput {
     /** Passes a value to the {@linkplain #unsaveable visitor}. Returns false if there is no visitor. */
     boolean passToSearch(Object value) {
         if (searchVisitor != null) {
-            boolean unused = searchVisitor.test(value);
+            boolean _ = searchVisitor.test(value);
         }
         return searchVisitor != null;
     }

@@ -80,7 +80,7 @@ final class SupersededValues {
         hasObject = false;
         stored.valueSkipper().skip('L', in, noteObject);
         if (isSuperseded && hasObject) {
-            positions.computeIfAbsent(in.bytes, any -> new BitSet()).set(from);
+            positions.computeIfAbsent(in.bytes, _ -> new BitSet()).set(from);
         }
     }
 

@@ -46,7 +46,7 @@ public final class UnsavedFields {
      * Stops the warning about unset fields in an environment, so that a later recovery in this process still logs it.
      */
     public static void silence(Environment environment) {
-        var unused = environment.part(UnsavedFields.class, any -> new UnsavedFields());
+        var _ = environment.part(UnsavedFields.class, _ -> new UnsavedFields());
     }
 
     /** Maps stored fields, by identity, to the unsaved fields that have their names now. */

@@ -150,7 +150,7 @@ final class WholeComparators {
                         }
                     }
                 },
-                any -> false);
+                _ -> false);
         return found;
     }
 
@@ -168,7 +168,7 @@ final class WholeComparators {
     }
 
     private static void addOrigin(Object order, Origin origin) {
-        TOKENS.computeIfAbsent(order, any -> new Token()).origins.addIfAbsent(origin);
+        TOKENS.computeIfAbsent(order, _ -> new Token()).origins.addIfAbsent(origin);
     }
 
     /** Returns whether a comparator has any whole name. */
@@ -205,7 +205,7 @@ final class WholeComparators {
                 super.putReference(each);
             }
         };
-        ComparatorSearch.search(order, to, any -> false);
+        ComparatorSearch.search(order, to, _ -> false);
         return (classes + new String(to.bytes(), 0, to.length(), StandardCharsets.ISO_8859_1)).intern();
     }
 
@@ -229,7 +229,7 @@ final class WholeComparators {
         }
         if (!(value instanceof TreeSet || value instanceof TreeMap)) { // These need no search.
             StateWriter search =
-                    searches.computeIfAbsent(name, any -> new StateWriter(new ClassTable(), new CallNumbers()) {
+                    searches.computeIfAbsent(name, _ -> new StateWriter(new ClassTable(), new CallNumbers()) {
                         @Override
                         public void putComparator(Object collection, @Nullable Comparator<?> order) {
                             if (order != null) {

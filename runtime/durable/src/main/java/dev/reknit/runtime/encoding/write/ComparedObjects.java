@@ -61,7 +61,7 @@ final class ComparedObjects extends IdentityTable {
     /** Reports the objects that have changed. One that cannot be saved counts as unchanged. */
     void compareBeforeCall(TrialEncoding trial, Consumer<Object> changed) {
         comparedBytes = 0;
-        compareRange(trial, 0, places(), any -> false, changed);
+        compareRange(trial, 0, places(), _ -> false, changed);
     }
 
     /**
@@ -105,7 +105,7 @@ final class ComparedObjects extends IdentityTable {
         for (int i = 0; i < places(); i++) {
             Object object = fingerprint(i) == NO_FINGERPRINT ? at(i) : null;
             if (object != null && isCompared(object)) {
-                boolean unused = renewAndMatch(trial, i, object);
+                boolean _ = renewAndMatch(trial, i, object);
             }
         }
     }

@@ -177,7 +177,7 @@ final class EditWriter {
         writtenHistories.add(history);
         finder.addElements(array, to.formOf(array.getClass()).descriptor().contents(), sorted, history);
         try {
-            PieceTable unused = history.updateCopy(); // The next checkpoint needs the updated copy.
+            PieceTable _ = history.updateCopy(); // The next checkpoint needs the updated copy.
         } catch (StateReadException tooDeeplyNested) {
             histories.forget(number);
             return false;
@@ -281,7 +281,7 @@ final class EditWriter {
                 return null;
             }
             PieceTable contents = new PieceTable(body, serializer.descriptor(), histories.valueSkipper);
-            ElementBlock unused = contents.flatten(); // Throws now if the elements cannot be indexed.
+            ElementBlock _ = contents.flatten(); // Throws now if the elements cannot be indexed.
             finder.addDifference(before, contents, history);
             return contents;
         } catch (StateReadException | Refusal unfit) {

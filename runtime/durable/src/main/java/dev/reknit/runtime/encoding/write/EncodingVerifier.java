@@ -169,12 +169,12 @@ public final class EncodingVerifier {
             in.at = 0;
             in.end = bytes.length;
         }
-        long unused = in.number(); // Skips the number of the object.
+        long _ = in.number(); // Skips the number of the object.
         return in.count();
     }
 
     private void skipEntry() {
-        int unused = in.skipBlock();
+        int _ = in.skipBlock();
     }
 
     /**
@@ -186,7 +186,7 @@ public final class EncodingVerifier {
         }
         byte[] bytes = records.get(recordIndex);
         ByteInput next = new ByteInput(bytes, 0, bytes.length);
-        long unused = next.number();
+        long _ = next.number();
         if (next.count() != DescriptorTable.MORE) {
             return false;
         }

@@ -103,7 +103,7 @@ public final class ForeignEdits {
     private @Nullable PieceTable encode(Object collection) {
         Serializer serializer = Serializers.of(collection);
         @Nullable PieceTable[] encoded = {null};
-        boolean unused = table.trial().tryWriting(to -> {
+        boolean _ = table.trial().tryWriting(to -> {
             serializer.write(collection, to);
             encoded[0] = new PieceTable(
                     Arrays.copyOf(to.bytes(), to.length()), serializer.descriptor(), histories.valueSkipper);

@@ -62,7 +62,7 @@ public final class GraphWalk {
     /** Continues until the walk ends or arrives at an object, and returns whether it has arrived. */
     public boolean reaches(Object wanted) {
         while (!isDone() && next() != wanted) {
-            boolean unused = read();
+            boolean _ = read();
         }
         return !isDone();
     }
@@ -76,7 +76,7 @@ public final class GraphWalk {
             if (missing.remove(next())) {
                 found.add(next());
             }
-            boolean unused = read();
+            boolean _ = read();
         }
         return found;
     }

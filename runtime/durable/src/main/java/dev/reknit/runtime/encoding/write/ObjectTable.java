@@ -182,7 +182,7 @@ public final class ObjectTable extends Numbers {
 
     /** Creates an empty table without a listener. */
     public ObjectTable() {
-        this(any -> {});
+        this(_ -> {});
     }
 
     /** Creates an empty table that reports writes to a listener. */
@@ -316,7 +316,7 @@ public final class ObjectTable extends Numbers {
             return number;
         }
         if (!isReadOnly && object instanceof Marked marked && changeTracker.number(marked) == 0) {
-            boolean unused = claim(marked, known); // The object had left the graph, and has returned.
+            boolean _ = claim(marked, known); // The object had left the graph, and has returned.
         }
         watch(object, known);
         saved.add(known);
@@ -492,10 +492,10 @@ public final class ObjectTable extends Numbers {
         }
         // The result of keep() only says whether the mark holds the number, which put() has already dealt with.
         if (!isWatched(marked) && changeTracker.number(marked) == number) {
-            boolean unused = changeTracker.keep(marked, number); // A write to this table's object has ended the watch.
+            boolean _ = changeTracker.keep(marked, number); // A write to this table's object has ended the watch.
         } else if (!isReadOnly && ChangeTracker.isShared(marked)) {
             // The mark of a shared object may belong to another table, so only the watch is renewed.
-            boolean unused = changeTracker.keep(marked, changeTracker.number(marked));
+            boolean _ = changeTracker.keep(marked, changeTracker.number(marked));
         }
     }
 

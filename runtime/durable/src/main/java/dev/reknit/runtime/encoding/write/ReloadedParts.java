@@ -113,7 +113,7 @@ public final class ReloadedParts {
             }
         }
         while (!walk.isDone() && !successors.contains(table.number(walk.next()))) {
-            boolean unused = walk.read();
+            boolean _ = walk.read();
         }
         return !walk.isDone() || walk.isIncomplete();
     }

@@ -108,12 +108,11 @@ final class TableChangeTracker extends ChangeTracker {
             Object next = walk.next();
             if (parts.remove(next)) {
                 if (next instanceof Marked marked && number(marked) != 0) {
-                    boolean unused =
-                            takeOver(marked, number(marked)); // If it fails, this change tracker remains a sharer.
+                    boolean _ = takeOver(marked, number(marked)); // If it fails, this change tracker remains a sharer.
                 }
                 reached.accept(next);
             }
-            boolean unused = walk.read(); // Advances the walk.
+            boolean _ = walk.read(); // Advances the walk.
         }
     }
 

@@ -112,7 +112,7 @@ public final class TrialEncoding {
     /** Passes each object that {@code holder} refers to, except inline values, to a consumer. */
     public void forEachHeld(Object holder, Consumer<Object> to) {
         List<Object> all = new ArrayList<>();
-        boolean unused = write(holder, all::add);
+        boolean _ = write(holder, all::add);
         all.forEach(to);
     }
 

@@ -105,7 +105,7 @@ public final class Identities implements CallEncoding.Known {
         int count = from.getInt();
         Map<Integer, Long> found = count == 0 ? Map.of() : new HashMap<>();
         for (int i = 0; i < count; i++) {
-            Long unused = found.put(from.getInt(), from.getLong());
+            Long _ = found.put(from.getInt(), from.getLong());
         }
         return found;
     }

@@ -341,7 +341,7 @@ public final class OrderedCalls {
         try {
             outcome = new Outcome(method.handle().invokeExact(self, arguments), null);
         } catch (VirtualMachineError ofThisProcess) {
-            boolean unused = journal.takeReplaying(); // Clears the flag, in case the gate was not reached.
+            boolean _ = journal.takeReplaying(); // Clears the flag, in case the gate was not reached.
             throw new ReplayException(0, method.toString(), "it throws " + ofThisProcess, ofThisProcess);
         } catch (Throwable thrown) {
             outcome = new Outcome(null, thrown);

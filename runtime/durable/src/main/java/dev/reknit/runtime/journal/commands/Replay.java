@@ -278,11 +278,11 @@ public final class Replay implements RecordReader {
         Throwable thrown = null;
         boolean keptTransients = TransientLog.keep(!restoresTransients);
         try {
-            Object unused = method.handle().invokeExact(self, values);
+            Object _ = method.handle().invokeExact(self, values);
         } catch (Throwable failure) {
             thrown = failure;
         } finally {
-            var unused = TransientLog.keep(keptTransients);
+            var _ = TransientLog.keep(keptTransients);
             current.leave();
         }
         boolean missedGate = journal.takeReplaying(); // The gate clears the flag that replayNext has set.

@@ -146,7 +146,7 @@ public final class JournaledMethods {
         try {
             // A split method has its original body under the innermost prefix; otherwise this lookup throws. The
             // wrapper that journals that body has the body prefix.
-            Method unused = owner.getDeclaredMethod(GuardedMethod.INNERMOST_PREFIX + method.getName(), parameters);
+            Method _ = owner.getDeclaredMethod(GuardedMethod.INNERMOST_PREFIX + method.getName(), parameters);
             return owner.getDeclaredMethod(GuardedMethod.BODY_PREFIX + method.getName(), parameters);
         } catch (NoSuchMethodException none) {
             return method;

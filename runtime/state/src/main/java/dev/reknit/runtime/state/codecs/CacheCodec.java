@@ -79,8 +79,7 @@ public final class CacheCodec extends Codec<Object, MapCodec.Entries> {
 
     @Override
     void write(Object cache, MapCodec.Entries saved) {
-        boolean unused =
-                revert(Objects.requireNonNull(mapOf(cache)), read(cache).toMap(), saved.toMap());
+        boolean _ = revert(Objects.requireNonNull(mapOf(cache)), read(cache).toMap(), saved.toMap());
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
 
     /** Returns a codec for an immutable object that holds another object. */
     static <T> ElementsCodec<T> holder(Function<T, @Nullable Object> held) {
-        return slots(object -> new @Nullable Object[] {held.apply(object)}, (object, same) -> {});
+        return slots(object -> new @Nullable Object[] {held.apply(object)}, (object, _) -> {});
     }
 
     /**

@@ -142,7 +142,7 @@ public enum JdkCodecs {
             case OPTIONAL -> ElementsCodec.<Optional<?>>holder(each -> each.orElse(null));
             case KEY_SET ->
                 ElementsCodec.<ConcurrentHashMap.KeySetView<?, ?>>holder(ConcurrentHashMap.KeySetView::getMap);
-            case IMMUTABLE_ENTRY -> ElementsCodec.<Map.Entry<?, ?>>slots(JdkCodecs::keyAndValue, (entry, same) -> {});
+            case IMMUTABLE_ENTRY -> ElementsCodec.<Map.Entry<?, ?>>slots(JdkCodecs::keyAndValue, (entry, _) -> {});
             case ARRAY_AS_LIST -> ElementsCodec.<List<@Nullable Object>>slots(List::toArray, JdkCodecs::setAll);
             case OTHER_COLLECTION -> ElementsCodec.view();
             case OTHER_MAP -> MapCodec.view();

@@ -219,8 +219,7 @@ public final class Libraries {
     private static boolean mayHave(Class<?> type, String method, MethodType signature) {
         try {
             OpenPackages.share(type);
-            var unused =
-                    MethodHandles.privateLookupIn(type, MethodHandles.lookup()).findVirtual(type, method, signature);
+            var _ = MethodHandles.privateLookupIn(type, MethodHandles.lookup()).findVirtual(type, method, signature);
             return true;
         } catch (NoSuchMethodException none) {
             return false;

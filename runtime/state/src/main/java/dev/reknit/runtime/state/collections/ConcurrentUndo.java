@@ -72,7 +72,7 @@ final class ConcurrentUndo extends Undo {
         K key = (K) Objects.requireNonNull(log.takeReference());
         V after = (V) log.takeReference();
         V before = (V) log.takeReference();
-        V restored = map.compute(key, (same, now) -> now == after ? before : now);
+        V restored = map.compute(key, (_, now) -> now == after ? before : now);
         if (this == COMPUTED && restored != before && restored != null && !NewObjects.isTemporary(map, log)) {
             UseLog.reportConflict(map, log);
         }

@@ -76,7 +76,7 @@ final class LoggedHeap<E> extends SpliceSource {
     // ---- changes
 
     void offer(E element) {
-        UndoLog unused = UndoLog.current(collection); // A forbidden change must not replace the array.
+        UndoLog _ = UndoLog.current(collection); // A forbidden change must not replace the array.
         modCount++;
         int index = size;
         if (index == array.length) {

@@ -108,7 +108,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     private @Nullable V putInScope(K key, V value, boolean ifAbsent, UndoLog log) {
         Objects.requireNonNull(value);
         OldValue<V> old = new OldValue<>();
-        super.compute(key, (same, now) -> {
+        super.compute(key, (_, now) -> {
             old.value = now;
             if (now != null && ifAbsent) {
                 return now;
@@ -172,7 +172,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             return false;
         }
         OldValue<V> old = new OldValue<>();
-        super.computeIfPresent((K) key, (same, now) -> {
+        super.computeIfPresent((K) key, (_, now) -> {
             if (now != expected && !now.equals(expected)) {
                 return now;
             }
@@ -201,7 +201,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     /** Replaces an existing value, or removes the entry if the new value is null. */
     private @Nullable V replaceInScope(K key, @Nullable V value, UndoLog log) {
         OldValue<V> old = new OldValue<>();
-        super.computeIfPresent(key, (same, now) -> {
+        super.computeIfPresent(key, (_, now) -> {
             old.value = now;
             logAndCount(key, now, value, /* isComputed= */ false, log);
             return value;
@@ -269,7 +269,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
         UndoLog log = UndoLog.current(this);
-        V merged = super.compute(key, (same, now) -> {
+        V merged = super.compute(key, (_, now) -> {
             V next = now == null ? value : remapping.apply(entries.trackReturned(now), value);
             return beforeStoring(key, now, next, /* isComputed= */ true, log);
         });

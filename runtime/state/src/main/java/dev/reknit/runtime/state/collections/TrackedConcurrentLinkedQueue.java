@@ -157,7 +157,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                 UndoLog log = UndoLog.current(TrackedConcurrentLinkedQueue.this);
                 if (log == null) {
                     // change() only records that the deque changes; the iterator already refers to it.
-                    nodes.change(unused -> {
+                    nodes.change(_ -> {
                         dequeIterator.remove();
                         return true;
                     });

@@ -316,7 +316,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
      */
     private void resizeIfPending(K key, int sizeBefore) {
         if (entries.isResizePending(sizeBefore, super.size())) {
-            V unused = super.compute(key, (same, value) -> value); // Keeps the value, but resizes first.
+            V _ = super.compute(key, (_, value) -> value); // Keeps the value, but resizes first.
         }
     }
 

@@ -254,7 +254,7 @@ public final class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implem
         Link<K, V> link = chain.find(key);
         return link == null || link.value == null
                 ? store(key, link, value)
-                : remap(key, link, (same, old) -> function.apply(old, value));
+                : remap(key, link, (_, old) -> function.apply(old, value));
     }
 
     /** Applies a function to an entry, which is null if absent. Stores the result, or removes the entry for null. */

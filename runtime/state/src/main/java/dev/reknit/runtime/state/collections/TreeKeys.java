@@ -69,7 +69,7 @@ final class TreeKeys<K> extends KeyedTable {
     @Override
     public boolean restore(KeyPlace place) {
         if (collection() instanceof TrackedTreeMap<?, ?> map) {
-            Object unused = place.isPresent()
+            Object _ = place.isPresent()
                     ? ((TrackedTreeMap<Object, Object>) map).put(place.key(), place.value())
                     : map.remove(place.key());
             return true;

@@ -256,7 +256,7 @@ public final class Declarations {
 
     /** Extends a path to the receiver of an open call. Returns false if none leads to its last object. */
     private static boolean addHolders(List<Object> path, LogScope scope) {
-        Object last = path.get(path.size() - 1);
+        Object last = path.getLast();
         boolean isSought = last != scope.actsFor()
                 && !(last instanceof TrackedCollection
                         && last instanceof Marked marked

@@ -134,7 +134,7 @@ final class AliasSearch {
             extraOperands--;
         }
         if (operands.size() == MAX_OPERANDS) {
-            Set<Object> unused = reached();
+            Set<Object> _ = reached();
         }
         operands.add(operand);
     }

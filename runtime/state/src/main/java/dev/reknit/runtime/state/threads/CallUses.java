@@ -388,7 +388,7 @@ public final class CallUses {
             openDirect(found, key, member);
         } else if (!isJdk && !isAssignment) {
             if (!PartLayout.hidesTarget(target)) { // A view of a tracked collection logs its changes.
-                int unused = calling(target);
+                int _ = calling(target);
             }
         } else if (SynchronizedViews.unwrap(target) != target) {
             WriteEvidence.of(log).sections.locking(target, target);

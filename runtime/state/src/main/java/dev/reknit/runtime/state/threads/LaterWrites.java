@@ -25,7 +25,7 @@ final class LaterWrites {
     void add(List<LoggedWrite> writes, long version) {
         all.addAll(writes);
         for (LoggedWrite each : writes) {
-            Map<@Nullable Object, Long> ofObject = versions.computeIfAbsent(each.object(), any -> new HashMap<>());
+            Map<@Nullable Object, Long> ofObject = versions.computeIfAbsent(each.object(), _ -> new HashMap<>());
             ofObject.put(each.key(), version);
             ofObject.put(ANY_KEY, version);
         }

@@ -133,8 +133,8 @@ public final class LockSections {
     }
 
     private void unlockLast() {
-        Object owner = held.remove(held.size() - 1);
-        Object lock = held.remove(held.size() - 1);
+        Object owner = held.removeLast();
+        Object lock = held.removeLast();
         int from = heldFrom[held.size() / 2];
         if (log.endPosition() > from && Separation.IS_ON) {
             // The other calls on the outermost receiver wait for its lock, so it needs no history.
@@ -216,7 +216,7 @@ public final class LockSections {
             return !last.covers;
         }
         covered = covered == null ? new IdentityHashMap<>() : covered;
-        last.covers = covered.computeIfAbsent(last.lock, any -> Collections.newSetFromMap(new IdentityHashMap<>(2)))
+        last.covers = covered.computeIfAbsent(last.lock, _ -> Collections.newSetFromMap(new IdentityHashMap<>(2)))
                 .addAll(last.changedCopies);
         return !last.covers;
     }
@@ -247,7 +247,7 @@ public final class LockSections {
             leave(ended.get(--count), /* isUndone= */ false);
         }
         while (ended.size() > MAX_RETAINED) {
-            ended.remove(ended.size() - 1);
+            ended.removeLast();
         }
         if (!held.isEmpty()) {
             held.clear();

@@ -97,8 +97,8 @@ final class OwnedState {
 
     /** Closes the windows of the scope that ends at a depth. */
     void ending(int depth) {
-        while (!covers.isEmpty() && covers.get(covers.size() - 1).depth >= depth) {
-            List<WatchedSlot> slots = covers.remove(covers.size() - 1).slots;
+        while (!covers.isEmpty() && covers.getLast().depth >= depth) {
+            List<WatchedSlot> slots = covers.removeLast().slots;
             UndoLog paused = UndoLog.pause();
             try {
                 uses.close(slots, "");

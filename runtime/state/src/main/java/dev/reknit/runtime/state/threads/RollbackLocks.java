@@ -201,7 +201,7 @@ final class RollbackLocks {
 
     private void releaseAll() {
         while (!acquired.isEmpty()) {
-            acquired.remove(acquired.size() - 1).unlock();
+            acquired.removeLast().unlock();
         }
     }
 }

@@ -123,11 +123,11 @@ final class WatchedObject {
         if (!keys.containsKey(key) && !entries.containsKey(key)) {
             noteInsertion(key, entries);
         }
-        return keys.computeIfAbsent(key, any -> {
+        return keys.computeIfAbsent(key, _ -> {
             ValueCodec<Object, MapCodec.Entries> codec = new ValueCodec<>(
-                    same -> MapCodec.Entries.of(key, entries.get(key)),
-                    (same, saved) -> entries.get(key) == saved.values()[0],
-                    (same, saved) -> entries.compute(key, (sameKey, value) -> saved.values()[0]));
+                    _ -> MapCodec.Entries.of(key, entries.get(key)),
+                    (_, saved) -> entries.get(key) == saved.values()[0],
+                    (_, saved) -> entries.compute(key, (sameKey, value) -> saved.values()[0]));
             WatchedSlot slot = new WatchedSlot(new SavedContents<>(codec, object, codec.read(object), place()));
             slot.foreignAt = now; // The value may differ from that in the snapshot.
             return slot;
@@ -141,7 +141,7 @@ final class WatchedObject {
         inserted = inserted == null ? new ArrayList<>() : inserted;
         if (inserted.size() > 2 * insertedAfterPruning) {
             inserted.removeIf(each -> !entries.containsKey(each)
-                    && keys.computeIfPresent(each, (same, slot) -> slot.openWindows > 0 ? slot : null) == null);
+                    && keys.computeIfPresent(each, (_, slot) -> slot.openWindows > 0 ? slot : null) == null);
             insertedAfterPruning = inserted.size();
         }
         inserted.add(key);
@@ -235,8 +235,7 @@ final class WatchedObject {
                 map != null && entriesOf(slots.get(0).last).keySet().stream().allMatch(CopyRules::isStable);
         return hasStableKeys
                 || ConcurrentRestore.covers(object)
-                || (object instanceof Tracked
-                        && !slots.get(slots.size() - 1).last.dependsOnOthers());
+                || (object instanceof Tracked && !slots.getLast().last.dependsOnOthers());
     }
 
     /** Undoes the own changes since a copy, except for conflicts. Returns whether all were undone. */

@@ -34,7 +34,7 @@ final class WatchedViews {
         for (WatchedObject each : unresolved) {
             Object source = sourceOf(each.object);
             sources.put(each.object, source);
-            bySource.computeIfAbsent(source, any -> new ArrayList<>(1)).add(each);
+            bySource.computeIfAbsent(source, _ -> new ArrayList<>(1)).add(each);
         }
         unresolved.clear();
         for (Object each : objects) {

@@ -103,7 +103,7 @@ public final class DeepCopy {
 
     /** Copies a state whose objects have no numbers. The caller has paused the undo log. */
     public DeepCopy(Object root) {
-        this(root, null, any -> 0);
+        this(root, null, _ -> 0);
     }
 
     /**
@@ -128,7 +128,7 @@ public final class DeepCopy {
      * </ul>
      */
     public static DeepCopy strict(Object root) {
-        return new DeepCopy(root, null, any -> 0, /* isStrict= */ true);
+        return new DeepCopy(root, null, _ -> 0, /* isStrict= */ true);
     }
 
     private DeepCopy(
@@ -166,7 +166,7 @@ public final class DeepCopy {
         if (object == null || JdkContents.isPlain(object)) {
             return new CopyNode(object).asValue(object);
         }
-        return nodes.computeIfAbsent(object, any -> {
+        return nodes.computeIfAbsent(object, _ -> {
             CopyNode node = new CopyNode(object);
             node.number = numbers.applyAsLong(object);
             unread.add(node);

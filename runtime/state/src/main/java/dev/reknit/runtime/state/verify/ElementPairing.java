@@ -58,7 +58,7 @@ final class ElementPairing {
             if (identity == null) {
                 otherExpected.add(each);
             } else {
-                byIdentity.computeIfAbsent(identity, any -> new ArrayDeque<>(1)).add(each);
+                byIdentity.computeIfAbsent(identity, _ -> new ArrayDeque<>(1)).add(each);
             }
         }
         List<CopyNode> actual = collections.actual().elements;
@@ -91,7 +91,7 @@ final class ElementPairing {
         Map<Integer, List<CopyNode>> candidatesByHash = new HashMap<>();
         for (CopyNode each : otherExpected) {
             candidatesByHash
-                    .computeIfAbsent(hash(keyOf(each), HASH_DEPTH), any -> new LinkedList<>())
+                    .computeIfAbsent(hash(keyOf(each), HASH_DEPTH), _ -> new LinkedList<>())
                     .add(each);
         }
         // A hash stays ambiguous even when only one of its candidates is left.

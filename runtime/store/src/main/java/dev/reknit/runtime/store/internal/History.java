@@ -85,7 +85,7 @@ public record History(List<Branch> branches) {
     }
 
     private Branch last() {
-        return branches.get(branches.size() - 1);
+        return branches.getLast();
     }
 
     // ---- deriving a history
@@ -104,8 +104,8 @@ public record History(List<Branch> branches) {
         // Branches that began after the position are no ancestors of the new history.
         List<Branch> kept = new ArrayList<>(branches);
         long parent = id();
-        while (!kept.isEmpty() && kept.get(kept.size() - 1).position > position) {
-            parent = kept.remove(kept.size() - 1).parent;
+        while (!kept.isEmpty() && kept.getLast().position > position) {
+            parent = kept.removeLast().parent;
         }
         // The new branch lists only the replaced histories that do not follow from its ancestry.
         Set<Long> replaced = idsWithPredecessors(others);

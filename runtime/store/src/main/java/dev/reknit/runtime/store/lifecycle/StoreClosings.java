@@ -37,7 +37,7 @@ public final class StoreClosings {
     private record Closing(Thread thread, CompletableFuture<Boolean> ended) {}
 
     public static StoreClosings of(Environment environment) {
-        return environment.part(StoreClosings.class, any -> new StoreClosings());
+        return environment.part(StoreClosings.class, _ -> new StoreClosings());
     }
 
     /** Registers the task that closes the writer of a store, before that is opened. Throws if the store is closing. */
