@@ -92,13 +92,18 @@
         <h2.version>2.6.260</h2.version>
         <rewrite.version>8.90.2</rewrite.version>
         <spring-boot.version>4.2.1</spring-boot.version>
-        <jackson.version>2.23.1</jackson.version>
+        <lettuce.version>7.9.0.RELEASE</lettuce.version>
+        <vertx.version>5.2.5</vertx.version>
 
         <!-- What the build and its tests need. -->
         <archunit.version>1.5.1</archunit.version>
         <assertj.version>3.27.7</assertj.version>
         <awaitility.version>4.4.1</awaitility.version>
         <errorprone.version>2.54.0</errorprone.version>
+        <!-- Not managed here, since the modules with Spring Boot take theirs from its BOM. -->
+        <jackson.version>3.3.1</jackson.version>
+        <!-- Applications also have Jackson 2 in their state and their exceptions. -->
+        <jackson2.version>2.23.1</jackson2.version>
         <!-- jqwik 1.10 can print unrelated text into the output of tests. -->
         <jqwik.version>1.9.3</jqwik.version>
         <junit.version>6.1.3</junit.version>
@@ -106,8 +111,11 @@
         <logback.version>1.6.10</logback.version>
         <reactor.version>3.9.1</reactor.version>
         <nullaway.version>0.14.4</nullaway.version>
-        <smallrye-config.version>3.13.4</smallrye-config.version>
-        <weld.version>5.1.6.Final</weld.version>
+        <smallrye-config.version>4.3.1</smallrye-config.version>
+        <!-- Weld 7.0.1 lacks its translator of extensions, and the EL API of CDI 5. -->
+        <weld.version>6.0.5.Final</weld.version>
+        <!-- The version that Weld 6 implements. -->
+        <cdi.version>4.1.0</cdi.version>
         <spring.version>7.1.1</spring.version>
         <palantir.version>2.103.0</palantir.version>
     </properties>
@@ -294,11 +302,11 @@
                 <artifactId>picocli</artifactId>
                 <version>${picocli.version}</version>
             </dependency>
-            <!-- Reads JSON in tests; the product does not use it. -->
+            <!-- A library of the applications in tests; the product does not use it. -->
             <dependency>
                 <groupId>com.fasterxml.jackson.core</groupId>
                 <artifactId>jackson-databind</artifactId>
-                <version>${jackson.version}</version>
+                <version>${jackson2.version}</version>
             </dependency>
             <!-- A real SLF4J provider for tests and samples. -->
             <dependency>

@@ -14,7 +14,7 @@
     <properties>
         <!-- The oldest and the newest JUnit 5 that the extension is tested with, beside JUnit 6. -->
         <junit5-oldest.version>5.11.4</junit5-oldest.version>
-        <junit5-newest.version>5.14.4</junit5-newest.version>
+        <junit5-newest.version>5.14.5</junit5-newest.version>
     </properties>
 
     <dependencies>
@@ -133,17 +133,17 @@
                                 <artifactItem>
                                     <groupId>org.junit.platform</groupId>
                                     <artifactId>junit-platform-commons</artifactId>
-                                    <version>1.14.4</version>
+                                    <version>1.14.5</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.junit.platform</groupId>
                                     <artifactId>junit-platform-engine</artifactId>
-                                    <version>1.14.4</version>
+                                    <version>1.14.5</version>
                                 </artifactItem>
                                 <artifactItem>
                                     <groupId>org.junit.platform</groupId>
                                     <artifactId>junit-platform-launcher</artifactId>
-                                    <version>1.14.4</version>
+                                    <version>1.14.5</version>
                                 </artifactItem>
                             </artifactItems>
                         </configuration>

@@ -15,6 +15,7 @@
         <smoke.phase>${verify.phase}</smoke.phase>
         <forkCount>${test.jvms}</forkCount>
         <!-- 3.3.1 is not published whole. -->
+        <!-- 3.3.1 lacks ratis-metrics-default. Before an upgrade, read docs/contribute/internals/cluster.md. -->
         <ratis.version>3.3.0</ratis.version>
         <!-- Three members in one JVM are short-lived and have many threads. -->
         <argLine>-XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=4 -Xmx768m</argLine>

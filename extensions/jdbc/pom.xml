@@ -50,7 +50,7 @@
         <dependency>
             <groupId>jakarta.enterprise</groupId>
             <artifactId>jakarta.enterprise.cdi-api</artifactId>
-            <version>4.1.0</version>
+            <version>${cdi.version}</version>
             <scope>provided</scope>
         </dependency>
         <dependency>

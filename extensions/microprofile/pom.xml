@@ -30,7 +30,7 @@
         <dependency>
             <groupId>jakarta.enterprise</groupId>
             <artifactId>jakarta.enterprise.cdi-api</artifactId>
-            <version>4.0.1</version>
+            <version>${cdi.version}</version>
             <scope>provided</scope>
         </dependency>
         <dependency>

@@ -46,8 +46,9 @@
             <scope>provided</scope>
         </dependency>
         <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
+            <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
+            <version>${jackson.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -221,12 +222,12 @@
                                     <version>${caffeine.version}</version>
                                 </artifactItem>
                                 <artifactItem>
-                                    <groupId>com.fasterxml.jackson.core</groupId>
+                                    <groupId>tools.jackson.core</groupId>
                                     <artifactId>jackson-databind</artifactId>
                                     <version>${jackson.version}</version>
                                 </artifactItem>
                                 <artifactItem>
-                                    <groupId>com.fasterxml.jackson.core</groupId>
+                                    <groupId>tools.jackson.core</groupId>
                                     <artifactId>jackson-core</artifactId>
                                     <version>${jackson.version}</version>
                                 </artifactItem>

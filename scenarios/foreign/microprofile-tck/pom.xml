@@ -19,19 +19,6 @@
         <unpublished>true</unpublished>
     </properties>
 
-    <dependencyManagement>
-        <dependencies>
-            <!-- Arquillian's container would otherwise bring a preview of Weld 6. -->
-            <dependency>
-                <groupId>org.jboss.weld</groupId>
-                <artifactId>weld-core-bom</artifactId>
-                <version>${weld.version}</version>
-                <type>pom</type>
-                <scope>import</scope>
-            </dependency>
-        </dependencies>
-    </dependencyManagement>
-
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
@@ -46,21 +33,22 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>org.jboss.arquillian.container</groupId>
-            <artifactId>arquillian-weld-embedded</artifactId>
-            <version>4.0.0.Final</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>jakarta.enterprise</groupId>
             <artifactId>jakarta.enterprise.cdi-api</artifactId>
-            <version>4.0.1</version>
+            <version>${cdi.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.jboss.weld.se</groupId>
             <artifactId>weld-se-core</artifactId>
             <version>${weld.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <!-- After Weld, whose jars it would otherwise bring in another version. -->
+        <dependency>
+            <groupId>org.jboss.arquillian.container</groupId>
+            <artifactId>arquillian-weld-embedded</artifactId>
+            <version>4.0.1.Final</version>
             <scope>test</scope>
         </dependency>
         <dependency>

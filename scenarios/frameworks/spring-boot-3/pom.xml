@@ -13,11 +13,13 @@
     <description>Runs the starter's tests against its jar and the oldest supported Spring Boot.</description>
 
     <properties>
-        <spring-boot.version>3.5.7</spring-boot.version>
+        <spring-boot.version>3.5.16</spring-boot.version>
+        <!-- The line for Spring Boot 3.5, whose later releases lack modules. -->
         <spring-cloud.version>2025.0.0</spring-cloud.version>
-        <jackson.version>2.19.2</jackson.version>
+        <!-- As Spring Boot 3.5 has them. -->
+        <jackson2.version>2.21.4</jackson2.version>
         <junit.version>5.12.2</junit.version>
-        <logback.version>1.5.20</logback.version>
+        <logback.version>1.5.34</logback.version>
         <starter.tests>${project.basedir}/../../../extensions/spring-boot/src/test</starter.tests>
     </properties>
 

@@ -100,7 +100,7 @@
         <dependency>
             <groupId>jakarta.enterprise</groupId>
             <artifactId>jakarta.enterprise.cdi-api</artifactId>
-            <version>4.0.1</version>
+            <version>${cdi.version}</version>
             <scope>test</scope>
             <exclusions>
                 <exclusion>

@@ -45,10 +45,12 @@
                 <configuration>
                     <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
                     <extraArtifacts>
+                        <!-- Kotlin 2.5.0 lacks the variant of its Gradle plugin that this Gradle selects. -->
                         <extraArtifact>org.jetbrains.kotlin.jvm:org.jetbrains.kotlin.jvm.gradle.plugin:2.4.21:pom</extraArtifact>
                         <extraArtifact>org.jetbrains.kotlin:kotlin-build-tools-impl:2.4.21</extraArtifact>
                         <extraArtifact>org.jetbrains.kotlin:kotlin-build-tools-compat:2.4.21</extraArtifact>
                         <extraArtifact>org.jetbrains.kotlin:kotlin-scripting-compiler-embeddable:2.4.21</extraArtifact>
+                        <!-- The line with long support, on the library of Scala 2.13; weaving/languages has the latest Scala. -->
                         <extraArtifact>org.scala-lang:scala3-sbt-bridge:3.3.7</extraArtifact>
                         <extraArtifact>org.scala-lang:scala3-compiler_3:3.3.7</extraArtifact>
                         <extraArtifact>org.scala-lang:scaladoc_3:3.3.7</extraArtifact>

@@ -11,8 +11,7 @@
     <name>Reknit: Scala</name>
 
     <properties>
-        <!-- The line with long support, of which 3.3.8 is not published whole; the plugin does not know the library of 3.8 and later. -->
-        <scala.version>3.3.7</scala.version>
+        <scala.version>3.10.1</scala.version>
     </properties>
 
     <dependencies>
@@ -33,7 +32,7 @@
             <plugin>
                 <groupId>net.alchim31.maven</groupId>
                 <artifactId>scala-maven-plugin</artifactId>
-                <version>4.9.10</version>
+                <version>4.10.0</version>
                 <executions>
                     <execution>
                         <goals>

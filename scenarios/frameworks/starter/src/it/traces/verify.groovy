@@ -3,7 +3,7 @@ def order = '1' * 32
 def approval = '2' * 32
 def launcher = [System.getProperty('java.home'), 'bin', 'java'].join(File.separator)
 
-['3.5.7': '1.49.0', '4.0.10': '1.55.0', '4.1.1': '1.62.0', '4.2.0': '1.68.0'].each { boot, openTelemetry ->
+['3.5.16': '1.49.0', '4.0.10': '1.55.0', '4.1.1': '1.62.0', '4.2.0': '1.68.0'].each { boot, openTelemetry ->
     def folder = new File(basedir, "target/$boot")
     new java.util.zip.ZipFile(new File(folder, 'shop-1.jar')).withCloseable {
         assert it.getEntry("BOOT-INF/lib/opentelemetry-api-${openTelemetry}.jar") != null

@@ -2,8 +2,6 @@ package dev.reknit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.launcher.ChildJvm;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -20,6 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The shipped jar, on a folder and on a running application. */
 @Timeout(240)
@@ -120,7 +120,7 @@ class JarIT {
                     .containsPattern("Calling\\.prices +CLOSED");
             assertThat(json(reknit("status", pid, "--json"))
                             .at("/program/breakers/0/state")
-                            .asText())
+                            .asString())
                     .isEqualTo("CLOSED");
             assertThat(reknit("checkpoint", pid).err()).contains("has no store of durable objects open");
         } finally {

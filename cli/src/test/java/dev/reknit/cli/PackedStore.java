@@ -2,8 +2,6 @@ package dev.reknit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -24,6 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A store of shops with two packs and a pruned log. The older pack has all shops. In the newer one, every tenth has sold

@@ -3,7 +3,6 @@ package dev.reknit.cli;
 import static dev.reknit.cli.Shops.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.StoreEvent;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** A service whose store of shops is encrypted, shipped and backed up on a schedule, and its operator's commands. */
 public final class ShippedShops {

@@ -1,17 +1,17 @@
 package dev.reknit.benchmarks.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /** The table of call costs from JMH: nanoseconds, and allocated bytes where they were measured. */
 final class CallTable {
     private final SortedMap<Case, Map<String, Figure>> cases = new TreeMap<>(Case.ORDER);
 
     void add(JsonNode result, Java java) {
-        java.contender(contender(result.at("/params/by").asText()))
+        java.contender(contender(result.at("/params/by").asString()))
                 .ifPresent(by -> cases.computeIfAbsent(Case.of(result), any -> new LinkedHashMap<>())
                         .put(by, Figure.of(result)));
     }

@@ -1,8 +1,8 @@
 package dev.reknit.benchmarks.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** One row of the report: the class of a benchmark, its parameters and the number of threads. */
 record Case(String benchmark, boolean trace, boolean fails, String option, int threads) {
@@ -36,10 +36,10 @@ record Case(String benchmark, boolean trace, boolean fails, String option, int t
 
     static Case of(JsonNode result) {
         return new Case(
-                result.get("benchmark").asText().replaceFirst(".*\\.(\\w+)Benchmark\\..*", "$1"),
+                result.get("benchmark").asString().replaceFirst(".*\\.(\\w+)Benchmark\\..*", "$1"),
                 result.at("/params/trace").asBoolean(),
                 result.at("/params/fails").asBoolean(),
-                result.at("/params/option").asText(),
+                result.at("/params/option").asString(),
                 result.get("threads").asInt());
     }
 

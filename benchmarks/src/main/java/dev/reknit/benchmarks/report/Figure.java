@@ -1,9 +1,9 @@
 package dev.reknit.benchmarks.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The cost of one call for one contender.

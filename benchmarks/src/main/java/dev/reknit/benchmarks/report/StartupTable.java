@@ -1,12 +1,12 @@
 package dev.reknit.benchmarks.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.benchmarks.startup.StartupBenchmark.Runs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The table of the agents' start-up costs: seconds, peak memory, and the ratio to a start without an agent. */
 final class StartupTable {

@@ -1,9 +1,9 @@
 package dev.reknit.benchmarks.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One row of the report on rollback.
@@ -28,15 +28,15 @@ record StateCase(String benchmark, String method, String scopes, int entries, in
     private static final int FEW = 10;
 
     static boolean isOne(JsonNode result) {
-        return result.get("benchmark").asText().matches(".*\\.State\\w+Benchmark\\..*");
+        return result.get("benchmark").asString().matches(".*\\.State\\w+Benchmark\\..*");
     }
 
     static StateCase of(JsonNode result) {
-        String[] name = result.get("benchmark").asText().split("\\.");
+        String[] name = result.get("benchmark").asString().split("\\.");
         return new StateCase(
                 name[name.length - 2].replaceFirst("State(\\w+?)(Copied)?Benchmark", "$1"),
                 name[name.length - 1],
-                result.at("/params/scopes").asText(),
+                result.at("/params/scopes").asString(),
                 result.at("/params/entries").asInt(),
                 result.at("/params/changes").asInt(FEW));
     }

@@ -1,6 +1,5 @@
 package dev.reknit.benchmarks.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /** The table of JMH results on the cost of change tracking and rollback. */
 final class StateTable {
@@ -18,12 +18,12 @@ final class StateTable {
     private final Set<String> options = new LinkedHashSet<>();
 
     void add(JsonNode result, Java java) {
-        java.contender(contender(result.at("/params/by").asText()))
+        java.contender(contender(result.at("/params/by").asString()))
                 .ifPresent(by -> cases.computeIfAbsent(StateCase.of(result), any -> new LinkedHashMap<>())
                         .computeIfAbsent(by, any -> new ArrayList<>())
                         .add(result));
         StreamSupport.stream(result.at("/jvmArgs").spliterator(), false)
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .filter(each -> each.startsWith("-X"))
                 .forEach(options::add);
     }

@@ -1,9 +1,9 @@
 package dev.reknit.benchmarks.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One row of the report on stores.
@@ -41,11 +41,11 @@ record StoreCase(String benchmark, String method, int threads, int entries) {
     private static final int MILLION = 1_000_000;
 
     static boolean isOne(JsonNode result) {
-        return result.get("benchmark").asText().matches(".*\\.Store\\w+Benchmark\\..*");
+        return result.get("benchmark").asString().matches(".*\\.Store\\w+Benchmark\\..*");
     }
 
     static StoreCase of(JsonNode result) {
-        String[] name = result.get("benchmark").asText().split("\\.");
+        String[] name = result.get("benchmark").asString().split("\\.");
         return new StoreCase(
                 name[name.length - 2].replaceFirst("Store(\\w+?)(Slow|Large)?Benchmark", "$1"),
                 name[name.length - 1],

@@ -1,12 +1,12 @@
 package dev.reknit.benchmarks.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The table of JMH results on stores, with one row for each case. Several runs of a case are combined into one figure.
@@ -23,7 +23,7 @@ final class StoreTable {
     record Picture(String file, SizePlot.Words words, Map<String, SortedMap<Integer, Double>> lines) {}
 
     void add(JsonNode result, Java java) {
-        java.contender(contender(result.at("/params/by").asText()))
+        java.contender(contender(result.at("/params/by").asString()))
                 .ifPresent(by -> cases.computeIfAbsent(StoreCase.of(result), any -> new LinkedHashMap<>())
                         .computeIfAbsent(by, any -> new ArrayList<>())
                         .add(result));

@@ -1,6 +1,5 @@
 package dev.reknit.benchmarks.startup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs each contender of {@link FirstUse} in new processes, by turns, with only its own libraries. */
 public final class ColdStartBenchmark {

@@ -1,6 +1,5 @@
 package dev.reknit.benchmarks.startup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.aspectj.weaver.loadtime.Agent;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Starts an application with many classes, few of them annotated, under each agent. The agents alternate in rounds, so

@@ -1,12 +1,12 @@
 package dev.reknit.benchmarks.store;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
 
 /** The results of a benchmark that does not use JMH, written in JMH's format: the nanoseconds of each run, by name. */
 final class Figures {

@@ -7,7 +7,6 @@ import static dev.reknit.cli.Shops.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.ShippedShops;
 import dev.reknit.cli.ShippedShops.Moment;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Restores to a moment, and how the restored store continues with its backups and its site.
@@ -97,8 +97,8 @@ class AfterRestoreTest {
         assertThat(service.notices).singleElement().asString().contains("SHIPPING_HISTORY_ABANDONED");
         assertThat(service.listBackups())
                 .extracting(
-                        each -> each.get("name").asText(),
-                        each -> each.get("history").asText().isEmpty())
+                        each -> each.get("name").asString(),
+                        each -> each.get("history").asString().isEmpty())
                 .extracting(each -> each.toList())
                 .containsExactly(
                         List.of("", true), List.of("", true), List.of("replaced-store", true), List.of("", false));
@@ -117,7 +117,7 @@ class AfterRestoreTest {
         service.reknit(0, "backup", service.folder, "--to", service.backups, "--keep", "1 latest");
 
         assertThat(service.listBackups())
-                .extracting(each -> each.get("name").asText())
+                .extracting(each -> each.get("name").asString())
                 .containsExactly("replaced-store", "");
     }
 
@@ -260,7 +260,7 @@ class AfterRestoreTest {
         service.expect(backedUp);
         service.assertStartsAndShips();
         assertThat(service.listBackups())
-                .extracting(each -> each.get("source").asText())
+                .extracting(each -> each.get("source").asString())
                 .containsExactly("" + former, "" + former);
         assertThat(service.reknit(1, "stranded", former, service.site)).contains("Only here: 2 calls");
         service.folder = former;
@@ -278,7 +278,7 @@ class AfterRestoreTest {
         service.load();
 
         List<String> sources = service.listBackups().stream()
-                .map(each -> each.get("source").asText())
+                .map(each -> each.get("source").asString())
                 .toList();
         assertThat(sources.get(1)).isEqualTo(sources.get(0)).isNotEqualTo(sources.get(2));
     }

@@ -2,8 +2,6 @@ package dev.reknit.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.cli.Shelf;
 import dev.reknit.cli.render.WorkProgress;
 import dev.reknit.runtime.backup.BackupProgress;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The command line backs up, lists, verifies and restores plain folders and stores. */
 @Timeout(300)
@@ -56,7 +56,7 @@ class BackupTest {
                 .matches("backup 1 of .*/data: 3 files, 3 B; 3 B read, \\d+ B new; [0-9.]+ s\n");
         Files.writeString(data.resolve("reports/may"), "newer");
         JsonNode second = json(Shelf.run("backup", data, "--to", target, "--json"));
-        assertThat(second.get("kind").asText()).isEqualTo("incremental");
+        assertThat(second.get("kind").asString()).isEqualTo("incremental");
         assertThat(second.get("problems")).isEmpty();
         assertThat(Shelf.run("backups", target).out())
                 .startsWith("BACKUP  ENDED                     KIND         FILES  SIZE")

@@ -2,8 +2,6 @@ package dev.reknit.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.cli.Encoding;
 import dev.reknit.cli.Shelf;
 import dev.reknit.cli.exit.ExitCode;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The cases that {@code docs/reference/cli.md} does not show; {@code DocumentTest} checks that page. */
 @Timeout(60)
@@ -46,15 +46,15 @@ class CommandsTest {
     @Test
     void json_hasTheSameDataAsTheTables() throws Exception {
         JsonNode list = json(Shelf.run("list", folder, "--json"));
-        assertThat(list.at("/objects/0/name").asText()).isEqualTo("com.acme.OrderBook");
+        assertThat(list.at("/objects/0/name").asString()).isEqualTo("com.acme.OrderBook");
         assertThat(list.at("/objects/0/checkpoints").size()).isEqualTo(3);
         assertThat(list.at("/objects/0/journal/calls").asInt()).isEqualTo(5);
         JsonNode show = json(Shelf.run("show", folder, "OrderBook", "main", "--json"));
-        assertThat(show.at("/state/orders/7/item").asText()).isEqualTo("tea");
+        assertThat(show.at("/state/orders/7/item").asString()).isEqualTo("tea");
         assertThat(show.at("/state/orders/7/amount").asLong()).isEqualTo(100);
         assertThat(show.at("/checkpoint/number").asInt()).isEqualTo(6);
         JsonNode diff = json(Shelf.run("diff", folder, "OrderBook", "main", "--json"));
-        assertThat(diff.at("/changed/volume/1").asText()).isEqualTo("126");
+        assertThat(diff.at("/changed/volume/1").asString()).isEqualTo("126");
         JsonNode verify = json(Shelf.run("verify", folder, "--json"));
         assertThat(verify.at("/damaged").asBoolean()).isFalse();
         assertThat(verify.at("/checkpoints").size()).isEqualTo(4);
@@ -274,7 +274,7 @@ class CommandsTest {
                 .startsWith("At 2100-01-01 (" + zone + "):\ncom.acme.OrderBook \"main\", checkpoint 6 of");
         assertThat(json(Shelf.run("show", folder, "OrderBook", "main", "--json", "--at", "2100-01-01 12:00"))
                         .at("/at")
-                        .asText())
+                        .asString())
                 .endsWith("(" + zone + ")");
     }
 

@@ -2,8 +2,6 @@ package dev.reknit.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.Durability;
 import dev.reknit.cli.OrderBook;
 import dev.reknit.cli.Shelf;
@@ -33,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Commands report damaged and missing files, {@code repair} names what is lost, and an encrypted store needs its keys.
@@ -145,7 +145,7 @@ class DamageTest {
         JsonNode json = new ObjectMapper()
                 .readTree(Shelf.run("verify", folder, "--json").out());
         assertThat(json.get("damaged").asBoolean()).isTrue();
-        assertThat(json.get("missing").findValuesAsText("file")).containsExactlyInAnyOrderElementsOf(files);
+        assertThat(json.get("missing").findValuesAsString("file")).containsExactlyInAnyOrderElementsOf(files);
         Shelf.Said repair = Shelf.run("repair", folder, "--yes");
         assertThat(repair.code()).as("%s", repair).isEqualTo(isLossless ? 0 : 1);
         assertThat(Shelf.run("verify", folder).out()).endsWith("Nothing is wrong.\n");
@@ -169,7 +169,7 @@ class DamageTest {
         assertThat(verify.out()).contains("LOST     com.acme.OrderBook \"spare\" cannot be recovered\n");
         Shelf.Said asked = Shelf.run("repair", folder, "--json");
         assertThat(asked.code()).isEqualTo(1);
-        assertThat(new ObjectMapper().readTree(asked.out()).at("/lost/0").asText())
+        assertThat(new ObjectMapper().readTree(asked.out()).at("/lost/0").asString())
                 .isEqualTo("com.acme.OrderBook \"spare\"");
         assertThat(Shelf.run("repair", folder, "--yes").code()).isOne();
         assertThat(new ObjectMapper()

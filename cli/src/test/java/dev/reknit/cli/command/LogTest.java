@@ -2,7 +2,6 @@ package dev.reknit.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.Durability;
 import dev.reknit.cli.OrderBook;
 import dev.reknit.cli.Shelf;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** The output of {@code reknit log} beyond what {@code docs/reference/cli.md} shows. */
 @Timeout(60)

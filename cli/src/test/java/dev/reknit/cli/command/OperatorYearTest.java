@@ -4,7 +4,6 @@ import static dev.reknit.cli.PackedStore.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.Shelf;
 import dev.reknit.cli.ShippedShops;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An operator's year with an encrypted, keyed, shipped store: calls, documented commands and mistakes in random
@@ -333,7 +333,7 @@ class OperatorYearTest {
         List<Map<String, Integer>> restorable = new ArrayList<>();
         for (JsonNode each : service.listBackups()) {
             List<String> ids = new ArrayList<>();
-            each.get("keys").forEach(id -> ids.add(id.asText()));
+            each.get("keys").forEach(id -> ids.add(id.asString()));
             Path keys = service.keyFile(ids.toArray(String[]::new));
             Path restored = service.newFolder();
             long number = each.get("number").asLong();

@@ -2,8 +2,6 @@ package dev.reknit.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.Durability;
 import dev.reknit.cli.Shelf;
 import dev.reknit.cli.Shop;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The commands that read a store whose acknowledged changes are in redo records. */
 @Timeout(120)
@@ -176,8 +176,8 @@ class RedoRecordsTest {
 
         JsonNode call = calls().get(2);
         assertThat(call.has("arguments")).isFalse();
-        assertThat(call.findValuesAsText("path")).containsExactlyInAnyOrder("sold[\"tea\"]", "notes[1]");
-        assertThat(call.findValuesAsText("value")).containsExactly(note);
+        assertThat(call.findValuesAsString("path")).containsExactlyInAnyOrder("sold[\"tea\"]", "notes[1]");
+        assertThat(call.findValuesAsString("value")).containsExactly(note);
         long position = call.get("position").asLong();
         assertThat(json("export", folder).get(0).at("/state/notes")).hasSize(2);
         assertThat(json("export", folder, "--at", position - 1).get(0).at("/state/notes"))

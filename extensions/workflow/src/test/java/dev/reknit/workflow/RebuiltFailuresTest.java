@@ -208,6 +208,15 @@ class RebuiltFailuresTest extends FolderFixture {
     }
 
     @Test
+    void exceptionOfJackson3_keepsItsClassAndMessage() throws Exception {
+        var mapper = new tools.jackson.databind.ObjectMapper();
+        for (String json : List.of("{x", "{\"cents\": \"many\"}")) {
+            Exception thrown = (Exception) catchThrowable(() -> mapper.readValue(json, Desk.Approval.class));
+            assertThat(recorded(thrown)).hasSameClassAs(thrown).hasMessage(thrown.getMessage());
+        }
+    }
+
+    @Test
     void valueThatCannotBeRecorded_isLeftOut() throws Exception {
         Opaque opaque = (Opaque) recorded(new Opaque(Thread.currentThread()));
         assertThat(opaque).hasMessage(Thread.currentThread().getName());

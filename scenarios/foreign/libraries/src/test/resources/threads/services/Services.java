@@ -37,6 +37,7 @@ public class Services {
                 com.google.common.graph.GraphBuilder.directed().build(),
                 LinkedHashMultimap.create(ImmutableMultimap.of("a", "b")),
                 com.fasterxml.jackson.databind.node.JsonNodeFactory.instance.objectNode().put("a", 1),
+                tools.jackson.databind.node.JsonNodeFactory.instance.objectNode().put("a", 1),
                 com.google.protobuf.Value.newBuilder().setStringValue("a").build(),
                 org.joda.money.Money.parse("EUR 1"),
                 org.roaringbitmap.RoaringBitmap.bitmapOf(1),

@@ -2,14 +2,14 @@ package dev.reknit.samples.mirrorsync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.samples.mirrorsync.server.Fault;
 import dev.reknit.samples.mirrorsync.server.Ledger;
 import dev.reknit.samples.mirrorsync.server.Level;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The text and JSON reports of a run. The ledger {@code done} counts the faults that the mirrors injected, and {@code
@@ -66,10 +66,10 @@ final class ReportsTest {
         assertThat(json).doesNotContain("\n");
         JsonNode root = new ObjectMapper().readTree(json);
         assertThat(root.get("ok").booleanValue()).isFalse();
-        assertThat(root.get("faults").textValue()).isEqualTo("many");
+        assertThat(root.get("faults").stringValue()).isEqualTo("many");
         assertThat(root.get("bytes").longValue()).isEqualTo(1_234_567);
         assertThat(root.at("/mirrors/mirror-1/noticed/reset").intValue()).isEqualTo(2);
         assertThat(root.at("/reknit/restores").intValue()).isEqualTo(1);
-        assertThat(root.get("problems").get(0).textValue()).isEqualTo(problem);
+        assertThat(root.get("problems").get(0).stringValue()).isEqualTo(problem);
     }
 }

@@ -53,6 +53,17 @@ class LibraryStateTest {
                         "1 loads, 0 counted; 0 loads, 1 counted");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void treeOfJackson3_isRolledBackAndRecovered(Program.Way way) throws Exception {
+        Program program = new Program(way, folder, "trees", "dependency");
+
+        assertThat(program.problems()).isEmpty();
+        assertThat(program.run("Trees", "0", "2", "kill")).containsExactly("checked 2");
+        assertThat(program.run("Trees", "2", "4", "exit")).containsExactly("checked 4");
+        assertThat(program.run("Trees", "4", "5", "exit")).containsExactly("checked 5");
+    }
+
     @Test
     void transientHelpersOfLibraries_areInitializedUnderTheAgent() throws Exception {
         Program program = new Program(Program.Way.AGENT, folder, "transients", "dependency");

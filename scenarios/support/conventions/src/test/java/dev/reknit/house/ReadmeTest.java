@@ -32,7 +32,7 @@ class ReadmeTest {
                 .results()
                 .map(each -> each.group(1))
                 .toList();
-        for (String version : List.of("4.2.1", "3.5.7")) {
+        for (String version : List.of("4.2.1", "3.5.16")) {
             String project = "scenarios/frameworks/starter/src/it/boot-" + version.substring(0, 3) + "/";
             assertThat(examples.get(0)
                             .replace("0.1.0-SNAPSHOT", "@project.version@")

@@ -2,8 +2,6 @@ package dev.reknit.libraries.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.runtime.client.Getter;
 import dev.reknit.weaver.project.FileTrees;
 import java.io.IOException;
@@ -26,6 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Compares the metadata for native images in the runtime's jars with their code. */
 class ShippedMetadataTest {
@@ -78,14 +78,14 @@ class ShippedMetadataTest {
         return (entry.has("name")
                         ? entry.path("name")
                         : entry.path("interfaces").path(0))
-                .asText();
+                .asString();
     }
 
     @Test
     void namedClassesAndMembers_exist() throws Exception {
         assertThat(ENTRIES).isNotEmpty();
         for (JsonNode entry : ENTRIES) {
-            String condition = entry.path("condition").path("typeReachable").asText("java.lang.Object");
+            String condition = entry.path("condition").path("typeReachable").asString("java.lang.Object");
             if (nameOf(entry).startsWith("dev.reknit.")) {
                 assertThat(exists(nameOf(entry))).as("%s exists", nameOf(entry)).isTrue();
             }
@@ -95,7 +95,7 @@ class ShippedMetadataTest {
             load(condition);
             Class<?> type = load(nameOf(entry));
             for (JsonNode each : entry.path("fields")) {
-                assertThat(type).hasDeclaredFields(each.path("name").asText());
+                assertThat(type).hasDeclaredFields(each.path("name").asString());
             }
             List<String> declared = Stream.concat(
                             Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredConstructors()))
@@ -106,10 +106,10 @@ class ShippedMetadataTest {
                     .toList();
             for (JsonNode each : entry.path("methods")) {
                 List<String> parameters = new ArrayList<>();
-                each.path("parameterTypes").forEach(parameter -> parameters.add(parameter.asText()));
+                each.path("parameterTypes").forEach(parameter -> parameters.add(parameter.asString()));
                 assertThat(declared)
                         .as(type.getName())
-                        .contains(each.path("name").asText() + parameters);
+                        .contains(each.path("name").asString() + parameters);
             }
         }
     }

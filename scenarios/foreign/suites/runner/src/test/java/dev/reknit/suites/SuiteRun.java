@@ -2,8 +2,6 @@ package dev.reknit.suites;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.launcher.ChildJvm;
 import dev.reknit.suites.run.Runner;
 import java.io.File;
@@ -15,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A run of a suite in its own JVM.
@@ -97,7 +97,7 @@ record SuiteRun(Form form, Outcomes outcomes, int wovenMethods, long seconds) {
         int methods = 0;
         try (JarFile jar = new JarFile(library.toFile())) {
             for (JsonNode each : new ObjectMapper().readTree(report.toFile()).get("classes")) {
-                String file = each.get("name").asText().replace('.', '/') + ".class";
+                String file = each.get("name").asString().replace('.', '/') + ".class";
                 methods += jar.getEntry(file) == null ? 0 : each.get("guarded").size();
             }
         }
