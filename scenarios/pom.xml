@@ -37,11 +37,9 @@
         <!-- The long scenarios. They run by the Maven plugin, by the agent, and with -Pslow in every way. -->
         <scenarios.long>**/UnloggedChanges*Test.java,**/EffectsTest.java,**/ArgumentsTest.java,**/ManualTest.java,**/*MatrixTest.java</scenarios.long>
         <unpublished>true</unpublished>
-        <!-- The newest that is not the -jdk5 variant. -->
+        <!-- Later releases of the plugin have a jar only in the -jdk5 variant. -->
         <byte-buddy-maven-plugin.version>1.18.7</byte-buddy-maven-plugin.version>
-        <jclouds.version>2.7.0</jclouds.version>
-        <!-- The tests build their buckets on jclouds, which version 4 no longer uses. -->
-        <s3proxy.version>3.0.0</s3proxy.version>
+        <s3proxy.version>4.4.0</s3proxy.version>
         <scenarios.classes>${project.basedir}/../../weaving/suite/target/classes</scenarios.classes>
         <reknit.agent.jar>${project.basedir}/../../../agent/target/reknit-agent.jar</reknit.agent.jar>
     </properties>

@@ -18,19 +18,6 @@
         <integration.groups>!smoke</integration.groups>
     </properties>
 
-    <dependencyManagement>
-        <dependencies>
-            <!-- What S3Proxy has of Jackson has to fit the part whose version the parent sets. -->
-            <dependency>
-                <groupId>com.fasterxml.jackson</groupId>
-                <artifactId>jackson-bom</artifactId>
-                <version>${jackson.version}</version>
-                <type>pom</type>
-                <scope>import</scope>
-            </dependency>
-        </dependencies>
-    </dependencyManagement>
-
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
@@ -98,10 +85,6 @@
                     <artifactId>*</artifactId>
                 </exclusion>
                 <exclusion>
-                    <groupId>com.amazonaws</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
                     <groupId>com.google.cloud</groupId>
                     <artifactId>*</artifactId>
                 </exclusion>
@@ -110,16 +93,14 @@
                     <artifactId>*</artifactId>
                 </exclusion>
                 <exclusion>
-                    <groupId>org.apache.jclouds</groupId>
-                    <artifactId>jclouds-allblobstore</artifactId>
+                    <groupId>com.github.openstack4j.core</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+                <exclusion>
+                    <groupId>com.github.openstack4j.core.connectors</groupId>
+                    <artifactId>*</artifactId>
                 </exclusion>
             </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.jclouds.api</groupId>
-            <artifactId>s3</artifactId>
-            <version>${jclouds.version}</version>
-            <scope>test</scope>
         </dependency>
     </dependencies>
 

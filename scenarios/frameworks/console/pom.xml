@@ -19,19 +19,6 @@
         <integration.groups>!smoke</integration.groups>
     </properties>
 
-    <dependencyManagement>
-        <dependencies>
-            <!-- What S3Proxy has of Jackson has to fit the part whose version the parent sets. -->
-            <dependency>
-                <groupId>com.fasterxml.jackson</groupId>
-                <artifactId>jackson-bom</artifactId>
-                <version>${jackson.version}</version>
-                <type>pom</type>
-                <scope>import</scope>
-            </dependency>
-        </dependencies>
-    </dependencyManagement>
-
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
@@ -77,10 +64,6 @@
                     <artifactId>*</artifactId>
                 </exclusion>
                 <exclusion>
-                    <groupId>com.amazonaws</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
                     <groupId>com.google.cloud</groupId>
                     <artifactId>*</artifactId>
                 </exclusion>
@@ -89,16 +72,14 @@
                     <artifactId>*</artifactId>
                 </exclusion>
                 <exclusion>
-                    <groupId>org.apache.jclouds</groupId>
-                    <artifactId>jclouds-allblobstore</artifactId>
+                    <groupId>com.github.openstack4j.core</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+                <exclusion>
+                    <groupId>com.github.openstack4j.core.connectors</groupId>
+                    <artifactId>*</artifactId>
                 </exclusion>
             </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.jclouds.api</groupId>
-            <artifactId>s3</artifactId>
-            <version>${jclouds.version}</version>
-            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.awaitility</groupId>
