@@ -32,14 +32,13 @@
         <dependency>
             <groupId>io.vertx</groupId>
             <artifactId>vertx-core</artifactId>
-            <!-- The oldest supported line, as is that of Lettuce, which shares its Netty in the tests. -->
-            <version>4.5.27</version>
+            <version>${vertx.version}</version>
             <optional>true</optional>
         </dependency>
         <dependency>
             <groupId>io.lettuce</groupId>
             <artifactId>lettuce-core</artifactId>
-            <version>6.8.1.RELEASE</version>
+            <version>${lettuce.version}</version>
             <optional>true</optional>
             <exclusions>
                 <exclusion>
@@ -62,8 +61,8 @@
         <!-- The annotations on the types of Vert.x. -->
         <dependency>
             <groupId>io.vertx</groupId>
-            <artifactId>vertx-codegen</artifactId>
-            <version>4.5.27</version>
+            <artifactId>vertx-codegen-api</artifactId>
+            <version>${vertx.version}</version>
             <scope>provided</scope>
         </dependency>
     </dependencies>

@@ -37,9 +37,14 @@
             <version>${reactor.version}</version>
         </dependency>
         <dependency>
+            <groupId>io.vertx</groupId>
+            <artifactId>vertx-web-client</artifactId>
+            <version>${vertx.version}</version>
+        </dependency>
+        <dependency>
             <groupId>io.smallrye.reactive</groupId>
             <artifactId>smallrye-mutiny-vertx-web-client</artifactId>
-            <version>3.21.6</version>
+            <version>4.1.2</version>
         </dependency>
         <dependency>
             <groupId>io.smallrye.reactive</groupId>
@@ -54,7 +59,14 @@
         <dependency>
             <groupId>io.lettuce</groupId>
             <artifactId>lettuce-core</artifactId>
-            <version>6.8.1.RELEASE</version>
+            <version>${lettuce.version}</version>
+            <exclusions>
+                <!-- Its Netty is older than that of Vert.x, and a mixture of the two does not link. -->
+                <exclusion>
+                    <groupId>io.netty</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>org.jetbrains.kotlinx</groupId>

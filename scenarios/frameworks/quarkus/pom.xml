@@ -10,11 +10,11 @@
 
     <artifactId>reknit-scenarios-quarkus</artifactId>
     <name>Reknit: scenarios, a Quarkus application</name>
-    <description>A packaged application that guards a REST client. Part of the build with -Pslow only.</description>
+    <description>A packaged application that guards an HTTP client. Part of the build with -Pslow only.</description>
 
     <properties>
-        <!-- The line with long support; the REST client of 4.0 is not published. -->
-        <quarkus.version>3.33.2</quarkus.version>
+        <!-- Its REST client lacks the deployment module, so the application uses the client of Vert.x. -->
+        <quarkus.version>4.0.2.1</quarkus.version>
         <quarkus.analytics.disabled>true</quarkus.analytics.disabled>
         <!-- The test needs the packaged application. -->
         <unit.phase>none</unit.phase>
@@ -41,10 +41,6 @@
         <dependency>
             <groupId>io.quarkus</groupId>
             <artifactId>quarkus-rest</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.quarkus</groupId>
-            <artifactId>quarkus-rest-client</artifactId>
         </dependency>
     </dependencies>
 

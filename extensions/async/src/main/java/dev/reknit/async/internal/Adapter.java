@@ -34,16 +34,6 @@ abstract class Adapter<T> implements ReactiveResult<T> {
         }
     }
 
-    @Override
-    public final Throwable wrap(Throwable failure) {
-        return MessageFailure.wrap(failure);
-    }
-
-    @Override
-    public final Throwable unwrap(Throwable failure) {
-        return MessageFailure.unwrap(failure);
-    }
-
     /** An adapter of a type with several elements. */
     abstract static class OfStream<T> extends Adapter<T> {
         OfStream(Class<?> type) {

@@ -195,7 +195,7 @@ final class FlowCollection extends LazyCall<Flow<Object>> {
             } else if (thrown == null) {
                 complete(null);
             } else {
-                completeExceptionally(adapter.wrap(thrown));
+                completeExceptionally(thrown);
             }
             return Unit.INSTANCE;
         }

@@ -55,7 +55,7 @@ final class ValueCall<T> extends LazyCall<T> {
         }
 
         final void failed(Throwable failure) {
-            completeExceptionally(MessageFailure.wrap(failure));
+            completeExceptionally(failure);
         }
     }
 }

@@ -4,15 +4,24 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Executors that continue a call on the Vert.x context of its caller. Quarkus keeps the request scope there. */
 final class VertxExecutors {
+    private static final boolean IS_SUPPORTED = AsyncResults.isPresent("io.vertx.core.internal.ContextInternal");
+
     private VertxExecutors() {}
+
+    /** Rejects Vert.x 4, whose failures from a message are no exceptions, and so would silently not be retried. */
+    static void requireSupportedVersion() {
+        if (!IS_SUPPORTED) {
+            throw new IllegalStateException(
+                    "Reknit does not support this version of Vert.x. Use Vert.x 5, or Quarkus 4, which contains it");
+        }
+    }
 
     /** Returns the executor for the current thread; null if it has no context. */
     static @Nullable Executor current() {
@@ -20,16 +29,11 @@ final class VertxExecutors {
         if (context == null) {
             return null;
         }
+        requireSupportedVersion();
         if (context.isEventLoopContext() && isOnEventLoop()) {
             return new OnContext(context);
         }
-        try {
-            // This runs a task with the context on the current thread. Its interface differs between Vert.x 4 and 5.
-            Method dispatch = context.getClass().getMethod("dispatch", Runnable.class);
-            return new OffEventLoop(context, dispatch, Environment.current().scheduler());
-        } catch (NoSuchMethodException otherVersion) {
-            return new OnContext(context);
-        }
+        return new OffEventLoop(context, Environment.current().scheduler());
     }
 
     static boolean isOnEventLoop() {
@@ -73,13 +77,11 @@ final class VertxExecutors {
      */
     private static final class OffEventLoop implements Executor {
         private final Context context;
-        private final Method dispatch;
         private final Scheduler scheduler;
         private volatile boolean usesQueue;
 
-        OffEventLoop(Context context, Method dispatch, Scheduler scheduler) {
+        OffEventLoop(Context context, Scheduler scheduler) {
             this.context = context;
-            this.dispatch = dispatch;
             this.scheduler = scheduler;
             try {
                 if (!context.isEventLoopContext()) {
@@ -101,14 +103,9 @@ final class VertxExecutors {
             }
         }
 
+        /** Runs a task with the context on the current thread, which the public API of Vert.x cannot do. */
         private void runHere(Runnable task) {
-            try {
-                dispatch.invoke(context, task);
-            } catch (IllegalAccessException notExported) {
-                new OnContext(context).execute(task);
-            } catch (InvocationTargetException failure) {
-                throw new IllegalStateException("Vert.x has failed to dispatch a task", failure.getCause());
-            }
+            ((ContextInternal) context).dispatch(task);
         }
     }
 }

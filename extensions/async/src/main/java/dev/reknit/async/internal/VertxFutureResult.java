@@ -17,13 +17,13 @@ final class VertxFutureResult extends Adapter<Future<Object>> {
 
     @Override
     public Future<Object> defer(Call<Future<Object>> call) {
+        VertxExecutors.requireSupportedVersion();
         Context context = Vertx.currentContext();
         CompletableFuture<@Nullable Object> outcome = call.make(VertxFutureResult::follow);
         // The future of a worker's context would complete in its queue, behind a handler that waits for it.
-        Future<Object> result = context == null || !context.isEventLoopContext()
+        return context == null || !context.isEventLoopContext()
                 ? Future.fromCompletionStage(outcome)
                 : Future.fromCompletionStage(outcome, context);
-        return result.recover(failure -> Future.failedFuture(MessageFailure.unwrap(failure)));
     }
 
     private static CompletableFuture<?> follow(Future<Object> attempt) {
@@ -32,7 +32,7 @@ final class VertxFutureResult extends Adapter<Future<Object>> {
             if (ended.succeeded()) {
                 outcome.complete(ended.result());
             } else {
-                outcome.completeExceptionally(MessageFailure.wrap(ended.cause()));
+                outcome.completeExceptionally(ended.cause());
             }
         });
         return outcome;

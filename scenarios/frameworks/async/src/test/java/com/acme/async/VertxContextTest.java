@@ -10,8 +10,8 @@ import dev.reknit.testkit.VirtualTime;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.impl.ContextInternal;
-import io.vertx.core.impl.VertxInternal;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,7 +58,7 @@ class VertxContextTest {
     }
 
     private void record() {
-        Context current = Vertx.currentContext();
+        ContextInternal current = ContextInternal.current();
         Object request = current == null ? null : current.getLocal("request");
         places.add("request " + request + (Context.isOnEventLoopThread() ? ", event loop" : ", other thread"));
     }

@@ -5,15 +5,13 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import io.smallrye.mutiny.operators.multi.processors.BroadcastProcessor;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.impl.ContextInternal;
+import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -119,21 +117,5 @@ class VertxSourcesTest {
 
         assertThat(caller.values).containsExactly("a", "b");
         assertThat(requests).containsExactly(2L);
-    }
-
-    @Test
-    void failureFromAMessage_isDescribedAsTheOriginal(Environment own, VirtualTime time) {
-        Future<String> busy = Future.failedFuture("busy");
-        List<String> failures = new CopyOnWriteArrayList<>();
-        own.add(event -> {
-            if (event instanceof Event.GaveUp gaveUp) {
-                failures.add(String.valueOf(gaveUp.failure()));
-            }
-        });
-
-        Caller.of(Kind.VERTX_FUTURE, EarlyElementsTest.returning(Kind.VERTX_FUTURE, busy, "Retry"));
-        time.advance(ofMillis(200));
-
-        assertThat(failures).containsExactly(busy.cause().toString());
     }
 }

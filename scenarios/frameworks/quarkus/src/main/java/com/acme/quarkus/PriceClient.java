@@ -1,15 +1,34 @@
 package com.acme.quarkus;
 
 import io.smallrye.mutiny.Uni;
-import jakarta.ws.rs.GET;
-import jakarta.ws.rs.Path;
-import jakarta.ws.rs.QueryParam;
-import org.eclipse.microprofile.rest.client.inject.RegisterRestClient;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpResponseExpectation;
+import io.vertx.core.http.RequestOptions;
+import jakarta.inject.Singleton;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** The remote service. */
-@RegisterRestClient(configKey = "prices")
-@Path("/price")
-public interface PriceClient {
-    @GET
-    Uni<String> price(@QueryParam("customer") String customer);
+@Singleton
+public class PriceClient {
+    private final HttpClient http;
+    private final String url;
+
+    PriceClient(Vertx vertx, @ConfigProperty(name = "prices.url") String url) {
+        this.http = vertx.createHttpClient();
+        this.url = url;
+    }
+
+    Uni<String> price(String customer) {
+        RequestOptions options = new RequestOptions().setAbsoluteURI(url + "/price?customer=" + customer);
+        return Uni.createFrom()
+                .emitter(result -> http.request(options)
+                        .compose(request -> request.send()
+                                .expecting(HttpResponseExpectation.SC_OK)
+                                .compose(HttpClientResponse::body))
+                        .map(Buffer::toString)
+                        .onComplete(result::complete, result::fail));
+    }
 }

@@ -7,7 +7,6 @@ import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Context;
 import jakarta.enterprise.context.ApplicationScoped;
-import org.eclipse.microprofile.rest.client.inject.RestClient;
 
 /** Each attempt reads the request-scoped customer, and adds the kind of its thread to the answer. */
 @ApplicationScoped
@@ -18,7 +17,7 @@ public class Prices {
     private final PriceClient client;
     private final Customer customer;
 
-    Prices(@RestClient PriceClient client, Customer customer) {
+    Prices(PriceClient client, Customer customer) {
         this.client = client;
         this.customer = customer;
     }

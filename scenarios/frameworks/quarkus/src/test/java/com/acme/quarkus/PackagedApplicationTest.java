@@ -36,8 +36,7 @@ class PackagedApplicationTest {
         service.createContext("/price", PackagedApplicationTest::answer);
         service.start();
         application = ChildJvm.java()
-                .options("-Dquarkus.rest-client.prices.url=http://127.0.0.1:"
-                        + service.getAddress().getPort())
+                .options("-Dprices.url=http://127.0.0.1:" + service.getAddress().getPort())
                 .command(List.of("-jar", "target/quarkus-app/quarkus-run.jar"))
                 .redirectErrorStream(true)
                 .start();
@@ -72,7 +71,7 @@ class PackagedApplicationTest {
 
     @ParameterizedTest
     @CsvSource({"uni, ann, event loop", "multi, bob, event loop", "blocking, eve, other thread"})
-    void restClientFailsAndHangs_theLastAttemptReadsTheRequestScope(String endpoint, String customer, String thread)
+    void clientFailsAndHangs_theLastAttemptReadsTheRequestScope(String endpoint, String customer, String thread)
             throws IOException {
         try (InputStream body =
                 URI.create(address + "/" + customer + "/" + endpoint).toURL().openStream()) {
