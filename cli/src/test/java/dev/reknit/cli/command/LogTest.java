@@ -42,13 +42,7 @@ class LogTest {
         ObjectMapper mapper = new ObjectMapper();
         return said.out()
                 .lines()
-                .map(each -> {
-                    try {
-                        return mapper.readTree(each).get("position").asInt();
-                    } catch (java.io.IOException e) {
-                        throw new java.io.UncheckedIOException(e);
-                    }
-                })
+                .map(each -> mapper.readTree(each).get("position").asInt())
                 .toList();
     }
 
