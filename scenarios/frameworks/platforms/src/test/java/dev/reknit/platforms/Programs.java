@@ -13,8 +13,7 @@ import java.util.List;
 /** Runs programs with the agent in one working directory, and kills them when it is closed. */
 final class Programs implements AutoCloseable {
     static final Path ROOT = Path.of("../../..").toAbsolutePath().normalize();
-    private static final Path AGENT =
-            Path.of(System.getProperty("tested.checkout", ROOT.toString()), "agent/target/reknit-agent.jar");
+    private static final Path AGENT = ROOT.resolve("agent/target/reknit-agent.jar");
 
     private final Path folder;
     private final List<Process> started = new ArrayList<>();
