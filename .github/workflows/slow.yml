@@ -25,16 +25,23 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Java 17 and PostgreSQL
+      - name: Install PostgreSQL, and the C toolchain of native images
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git iproute2 openjdk-17-jdk postgresql procps
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl gcc git iproute2 libc6-dev postgresql procps zlib1g-dev
       - uses: actions/checkout@v4
         with:
           # The jars of earlier releases come from the history.
           fetch-depth: 0
       - name: Let the container's user read the history
         run: git config --global --add safe.directory "$PWD" && git config --global --add safe.directory "$PWD/.git"
+      # It comes before Temurin, whose java must be the first on the PATH.
+      - name: Install GraalVM 25, for the test of native images
+        uses: graalvm/setup-graalvm@v1
+        with:
+          distribution: graalvm-community
+          java-version: 25
+          set-java-home: false
       - name: Install Java 25
         uses: actions/setup-java@v4
         with:
@@ -50,7 +57,7 @@ jobs:
       - name: Run the share
         env:
           SHARE: ${{ matrix.share }}/${{ strategy.job-total }}
-        run: bash .ci/slow "$SHARE" -Polder-java -Dolder.java.home=/usr/lib/jvm/java-17-openjdk-amd64
+        run: bash .ci/slow "$SHARE" "-Dnative.image=$GRAALVM_HOME/bin/native-image"
       - name: Keep the results and the test reports
         if: always()
         uses: actions/upload-artifact@v4
