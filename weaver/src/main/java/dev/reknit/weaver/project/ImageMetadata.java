@@ -2,7 +2,6 @@ package dev.reknit.weaver.project;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.view.Json;
@@ -19,24 +18,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
  * Generates the reachability metadata of a project for GraalVM's native images, and the index that {@link NativeImage}
- * reads. Each kind of metadata has a file, since GraalVM 23.0 does not read {@code reachability-metadata.json}.
+ * reads.
+ *
+ * <p>Reflection and serialization have their own files, since only these allow the condition {@code typeReachable}. The
+ * {@code typeReached} of {@code reachability-metadata.json} hides a class until it is initialized, so recovery would not
+ * find it by its name.
  */
 public final class ImageMetadata {
     private static final String FOLDER = "META-INF/native-image/dev.reknit/application/";
     private static final String REFLECTION = FOLDER + "reflect-config.json";
-    private static final String PROXIES = FOLDER + "proxy-config.json";
     private static final String SERIALIZATION = FOLDER + "serialization-config.json";
-    private static final String RESOURCES = FOLDER + "resource-config.json";
+    private static final String REACHABILITY = FOLDER + "reachability-metadata.json";
 
     /** The paths of the generated files, relative to the folder of the classes. */
-    public static final List<String> FILES = List.of(REFLECTION, PROXIES, SERIALIZATION, RESOURCES, NativeImage.INDEX);
+    public static final List<String> FILES = List.of(REFLECTION, SERIALIZATION, REACHABILITY, NativeImage.INDEX);
 
     private final ClassIndex index;
     private final Set<String> further;
@@ -105,13 +106,11 @@ public final class ImageMetadata {
         }
         return Map.of(
                 REFLECTION,
-                join("[\n", reflection, "\n]\n"),
-                PROXIES,
-                join("[\n", proxies, "\n]\n"),
+                file(array(reflection)),
                 SERIALIZATION,
-                join("[\n", serialization, "\n]\n"),
-                RESOURCES,
-                join("{\"resources\":{\"includes\":[\n", resources, "\n]}}\n"),
+                file(array(serialization)),
+                REACHABILITY,
+                file("{\"reflection\":" + array(proxies) + ",\"resources\":" + array(resources) + "}"),
                 NativeImage.INDEX,
                 String.join("", fieldCounts).getBytes(UTF_8));
     }
@@ -141,13 +140,6 @@ public final class ImageMetadata {
         reflection.add(entry(type.binaryName(), isConditional, flags));
         if (isSerializable && isLinkable(type)) {
             serialization.add(entry(type.binaryName(), isConditional, List.of()));
-            List<ClassModel> levels = index.withSuperclasses(type);
-            String base =
-                    String.valueOf(levels.get(levels.size() - 1).superName()).replace('/', '.');
-            if (Remedies.isExtensible(base)) { // Recovery allocates the object by the constructor of the JDK class.
-                serialization.add(
-                        entry(type.binaryName(), isConditional, Map.of("customTargetConstructorClass", base)));
-            }
         }
         fieldCounts.add(type.binaryName() + " " + type.fields().size() + "\n");
     }
@@ -162,7 +154,7 @@ public final class ImageMetadata {
     }
 
     private void addApplication(ClassModel type) {
-        resources.add(Json.of(Map.of("pattern", Pattern.quote(type.packagePrefix()) + "[^/]*\\.class")));
+        resources.add(Json.of(Map.of("glob", type.packagePrefix() + "*.class")));
         register(type, "allNestMembers", "queryAllPublicMethods");
         if (index.passesOnAnnotations(type.name())) {
             addProxy(type); // for Guard.client
@@ -194,7 +186,7 @@ public final class ImageMetadata {
 
     private void addProxy(ClassModel type) {
         if (type.isInterface() && type.permitted().isEmpty()) {
-            proxies.add(Json.of(Map.of("interfaces", List.of(type.binaryName()))));
+            proxies.add(Json.of(Map.of("type", Map.of("proxy", List.of(type.binaryName())))));
             register(type, "allPublicMethods");
         }
     }
@@ -204,17 +196,11 @@ public final class ImageMetadata {
     }
 
     private static String entry(String name, boolean isConditional, List<String> flags) {
-        Map<String, Object> attributes = new LinkedHashMap<>();
-        flags.forEach(each -> attributes.put(each, true));
-        return entry(name, isConditional, attributes);
-    }
-
-    private static String entry(String name, boolean isConditional, Map<String, Object> attributes) {
         Map<String, Object> entry = new LinkedHashMap<>(Map.of("name", name));
         if (isConditional) {
             entry.put("condition", Map.of("typeReachable", name));
         }
-        entry.putAll(attributes);
+        flags.forEach(each -> entry.put(each, true));
         return Json.of(entry);
     }
 
@@ -226,9 +212,11 @@ public final class ImageMetadata {
         return names.flatMap(each -> index.find(each).stream());
     }
 
-    private static byte[] join(String prefix, Set<String> entries, String suffix) {
-        return entries.stream()
-                .collect(Collectors.joining(",\n", prefix, suffix))
-                .getBytes(UTF_8);
+    private static String array(Set<String> entries) {
+        return "[\n" + String.join(",\n", entries) + "\n]";
+    }
+
+    private static byte[] file(String json) {
+        return (json + "\n").getBytes(UTF_8);
     }
 }

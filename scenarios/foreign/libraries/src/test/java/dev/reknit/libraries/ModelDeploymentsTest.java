@@ -111,7 +111,7 @@ class ModelDeploymentsTest {
     }
 
     @Test
-    void metadata_hasTheConstructorOfTheCollection_andTheFieldsOfTheConstants() throws Exception {
+    void metadata_hasTheCollection_andTheFieldsOfTheConstants() throws Exception {
         Map<String, byte[]> woven = new TreeMap<>();
         for (Path each : Program.files(classes().resolve("com"))) {
             woven.put("com/acme/" + each.getFileName(), Files.readAllBytes(each));
@@ -126,9 +126,7 @@ class ModelDeploymentsTest {
         Path metadata = classes().resolve("META-INF/native-image/dev.reknit/application");
         ChildJvm jvm = ChildJvm.java().classPath(path()).options("-Dorg.graalvm.nativeimage.imagecode=runtime");
 
-        assertThat(metadata.resolve("serialization-config.json"))
-                .content()
-                .containsPattern("Desk\\$Tasks.*customTargetConstructorClass.*java.util.LinkedHashSet");
+        assertThat(metadata.resolve("serialization-config.json")).content().contains("Desk$Tasks");
         assertThat(metadata.resolve("reflect-config.json")).content().containsPattern("Chores.*allDeclaredFields");
         assertThat(run(jvm)).endsWith("1 of 1");
         assertThat(run(jvm)).endsWith("1 of 2");

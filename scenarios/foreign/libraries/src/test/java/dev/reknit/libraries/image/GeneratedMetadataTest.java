@@ -36,7 +36,7 @@ class GeneratedMetadataTest extends MissingMetadataCases {
     void poolsClientsAndSettings_areRegistered() {
         Path metadata = classes.resolve("META-INF/native-image/dev.reknit/application");
 
-        assertThat(metadata.resolve("proxy-config.json"))
+        assertThat(metadata.resolve("reachability-metadata.json"))
                 .content()
                 .contains("Sync$Mirror", "java.util.concurrent.Callable", "com.acme.Calls$Client");
         assertThat(metadata.resolve("reflect-config.json"))

@@ -87,7 +87,7 @@ final class ImageProject {
 
     private Path compile(Path target, Path... sources) throws IOException {
         List<String> arguments = new ArrayList<>(
-                List.of("-proc:none", "-nowarn", "--release", "17", "-cp", classPath(), "-d", target.toString()));
+                List.of("-proc:none", "-nowarn", "--release", "25", "-cp", classPath(), "-d", target.toString()));
         for (Path folder : sources) {
             FileTrees.list(folder).values().forEach(each -> arguments.add(each.toString()));
         }

@@ -61,11 +61,12 @@ class ShippedMetadataTest {
                     Files.readAllLines(each.getValue()).stream()
                             .filter(line -> line.matches("\\w.*"))
                             .forEach(PARTS::add);
-                } else if (name.matches(".*/(reflect|proxy|serialization)-config.json")) {
+                } else if (name.matches(".*/(reflect-config|serialization-config|reachability-metadata).json")) {
                     JsonNode file = new ObjectMapper().readTree(each.getValue().toFile());
                     Set<String> names =
-                            name.contains("/reflect-") ? REFLECTED : name.contains("/proxy-") ? PROXIED : SERIALIZED;
-                    for (JsonNode entry : file.isArray() ? file : file.path("types")) {
+                            name.contains("/reflect-") ? REFLECTED : name.contains("/serial") ? SERIALIZED : PROXIED;
+                    for (JsonNode entry :
+                            file.isArray() ? file : file.path(names == PROXIED ? "reflection" : "types")) {
                         ENTRIES.add(entry);
                         names.add(nameOf(entry));
                     }
@@ -75,17 +76,15 @@ class ShippedMetadataTest {
     }
 
     private static String nameOf(JsonNode entry) {
-        return (entry.has("name")
-                        ? entry.path("name")
-                        : entry.path("interfaces").path(0))
-                .asText();
+        return (entry.has("name") ? entry.path("name") : entry.at("/type/proxy/0")).asText();
     }
 
     @Test
     void namedClassesAndMembers_exist() throws Exception {
         assertThat(ENTRIES).isNotEmpty();
         for (JsonNode entry : ENTRIES) {
-            String condition = entry.path("condition").path("typeReachable").asText("java.lang.Object");
+            String condition = entry.at("/condition/typeReachable")
+                    .asText(entry.at("/condition/typeReached").asText("java.lang.Object"));
             if (nameOf(entry).startsWith("dev.reknit.")) {
                 assertThat(exists(nameOf(entry))).as("%s exists", nameOf(entry)).isTrue();
             }
