@@ -39,7 +39,10 @@
         <unpublished>true</unpublished>
         <!-- Later releases of the plugin have a jar only in the -jdk5 variant. -->
         <byte-buddy-maven-plugin.version>1.18.7</byte-buddy-maven-plugin.version>
-        <s3proxy.version>4.4.0</s3proxy.version>
+        <jclouds.version>2.7.0</jclouds.version>
+        <!-- The tests build their buckets on jclouds, which version 4 no longer uses. The store in memory of 4.4.0
+             answers some requests of S3SiteTest with status 500. -->
+        <s3proxy.version>3.0.0</s3proxy.version>
         <scenarios.classes>${project.basedir}/../../weaving/suite/target/classes</scenarios.classes>
         <reknit.agent.jar>${project.basedir}/../../../agent/target/reknit-agent.jar</reknit.agent.jar>
     </properties>

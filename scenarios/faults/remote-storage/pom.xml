@@ -18,6 +18,19 @@
         <integration.groups>!smoke</integration.groups>
     </properties>
 
+    <dependencyManagement>
+        <dependencies>
+            <!-- What S3Proxy has of Jackson has to fit the part whose version the parent sets. -->
+            <dependency>
+                <groupId>com.fasterxml.jackson</groupId>
+                <artifactId>jackson-bom</artifactId>
+                <version>${jackson2.version}</version>
+                <type>pom</type>
+                <scope>import</scope>
+            </dependency>
+        </dependencies>
+    </dependencyManagement>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
@@ -85,6 +98,10 @@
                     <artifactId>*</artifactId>
                 </exclusion>
                 <exclusion>
+                    <groupId>com.amazonaws</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+                <exclusion>
                     <groupId>com.google.cloud</groupId>
                     <artifactId>*</artifactId>
                 </exclusion>
@@ -93,14 +110,16 @@
                     <artifactId>*</artifactId>
                 </exclusion>
                 <exclusion>
-                    <groupId>com.github.openstack4j.core</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>com.github.openstack4j.core.connectors</groupId>
-                    <artifactId>*</artifactId>
+                    <groupId>org.apache.jclouds</groupId>
+                    <artifactId>jclouds-allblobstore</artifactId>
                 </exclusion>
             </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.jclouds.api</groupId>
+            <artifactId>s3</artifactId>
+            <version>${jclouds.version}</version>
+            <scope>test</scope>
         </dependency>
     </dependencies>
 

@@ -5,24 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.shipping.Site;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
-import org.gaul.s3proxy.auth.AuthenticationType;
-import org.gaul.s3proxy.blobstore.BlobStore;
-import org.gaul.s3proxy.blobstore.ForwardingBlobStore;
-import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
+import org.jclouds.ContextBuilder;
+import org.jclouds.blobstore.BlobStoreContext;
+import org.jclouds.blobstore.TransientApiMetadata;
+import org.jclouds.blobstore.domain.Blob;
+import org.jclouds.blobstore.options.PutOptions;
+import org.jclouds.blobstore.util.ForwardingBlobStore;
+import org.jclouds.http.HttpResponse;
+import org.jclouds.http.HttpResponseException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.services.s3.model.PutObjectRequest;
-import software.amazon.awssdk.services.s3.model.PutObjectResponse;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * A bucket that rejects uploads without {@code Content-MD5}, as Amazon S3 does under a default retention. The server
@@ -34,25 +35,26 @@ class ObjectLockTest {
     @TempDir
     Path folder;
 
-    private BlobStore memory;
+    private BlobStoreContext memory;
     private S3Proxy server;
     private String address;
 
     @BeforeEach
     void start() throws Exception {
-        memory = new TransientNio2BlobStore();
-        memory.createContainer("locked");
+        memory = ContextBuilder.newBuilder(new TransientApiMetadata())
+                .credentials("shop", "right")
+                .build(BlobStoreContext.class);
+        memory.getBlobStore().createContainerInLocation(null, "locked");
         server = S3Proxy.builder()
-                .blobStore(new ForwardingBlobStore(memory) {
+                .blobStore(new ForwardingBlobStore(memory.getBlobStore()) {
                     @Override
-                    public PutObjectResponse putBlob(PutObjectRequest request, InputStream content) {
-                        if (request.contentMD5() == null) {
-                            throw S3Exception.builder()
-                                    .statusCode(400)
-                                    .message("Content-MD5 is required")
-                                    .build();
+                    public String putBlob(String bucket, Blob blob, PutOptions options) {
+                        if (blob.getMetadata().getContentMetadata().getContentMD5AsHashCode() == null) {
+                            HttpResponse rejected =
+                                    HttpResponse.builder().statusCode(400).build();
+                            throw new HttpResponseException("Content-MD5 is required", null, rejected);
                         }
-                        return super.putBlob(request, content);
+                        return super.putBlob(bucket, blob, options);
                     }
                 })
                 .endpoint(URI.create("http://127.0.0.1:0"))

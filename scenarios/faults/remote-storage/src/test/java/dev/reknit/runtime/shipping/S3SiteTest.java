@@ -24,10 +24,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
-import org.gaul.s3proxy.auth.AuthenticationType;
-import org.gaul.s3proxy.blobstore.BlobStore;
-import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
+import org.jclouds.ContextBuilder;
+import org.jclouds.blobstore.BlobStoreContext;
+import org.jclouds.blobstore.TransientApiMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -43,16 +44,18 @@ class S3SiteTest extends SiteContract {
     @TempDir
     static Path above;
 
-    private static BlobStore memory;
+    private static BlobStoreContext memory;
     private static S3Proxy server;
     private static int prefixes;
 
     @BeforeAll
     static void start() throws Exception {
-        memory = new TransientNio2BlobStore();
-        memory.createContainer("sites");
+        memory = ContextBuilder.newBuilder(new TransientApiMetadata())
+                .credentials("shop", "right")
+                .build(BlobStoreContext.class);
+        memory.getBlobStore().createContainerInLocation(null, "sites");
         server = S3Proxy.builder()
-                .blobStore(memory)
+                .blobStore(memory.getBlobStore())
                 .endpoint(URI.create("http://127.0.0.1:0"))
                 .awsAuthentication(AuthenticationType.AWS_V4, "shop", "right")
                 .build();

@@ -11,10 +11,13 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
-import org.gaul.s3proxy.auth.AuthenticationType;
-import org.gaul.s3proxy.blobstore.BlobStore;
-import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
+import org.jclouds.ContextBuilder;
+import org.jclouds.blobstore.BlobStore;
+import org.jclouds.blobstore.BlobStoreContext;
+import org.jclouds.blobstore.TransientApiMetadata;
+import org.jclouds.blobstore.options.ListContainerOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -138,8 +141,11 @@ class TrueStateTest {
         try (Jvm shop = Jvm.start(folder, Shop.class.getName())) {
             shop.ask("buy");
         }
-        try (BlobStore blobs = new TransientNio2BlobStore()) {
-            blobs.createContainer("backups");
+        try (BlobStoreContext memory = ContextBuilder.newBuilder(new TransientApiMetadata())
+                .credentials("shop", "right")
+                .build(BlobStoreContext.class)) {
+            BlobStore blobs = memory.getBlobStore();
+            blobs.createContainerInLocation(null, "backups");
             S3Proxy server = S3Proxy.builder()
                     .blobStore(blobs)
                     .endpoint(URI.create("http://127.0.0.1:0"))
@@ -171,9 +177,9 @@ class TrueStateTest {
             browser.shows(HEALTHY).click("Objects").click("ann").shows("cents = 925");
             browser.click("Backups").matches("Last good backup of \\S+ \\S+ \\w+ ago");
         }
-        blobs.list("backups").contents().stream()
-                .filter(each -> each.key().contains("pack"))
-                .forEach(each -> blobs.removeBlob("backups", each.key()));
+        blobs.list("backups", ListContainerOptions.Builder.recursive()).stream()
+                .filter(each -> each.getName().contains("pack"))
+                .forEach(each -> blobs.removeBlob("backups", each.getName()));
         try (Jvm console = Jvm.console(folder, store, "--backups", repository, key)) {
             browser.driver.get(console.readLine());
             browser.shows("Backup 1 is unreadable").click("Backups").matches("Last good backup of \\S+ none");
