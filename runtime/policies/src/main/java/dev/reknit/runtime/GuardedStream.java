@@ -289,7 +289,7 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
             } else if (thrown == null) {
                 complete(null);
             } else {
-                completeExceptionally(adapter.wrap(thrown));
+                completeExceptionally(thrown);
             }
         }
 

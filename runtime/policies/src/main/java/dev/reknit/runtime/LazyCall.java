@@ -99,7 +99,7 @@ public abstract class LazyCall<T>
         if (failure == null) {
             succeeded(value);
         } else {
-            failed(adapter.unwrap(failure));
+            failed(failure);
         }
     }
 

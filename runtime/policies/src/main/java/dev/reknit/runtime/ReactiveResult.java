@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An adapter or provider of Reknit's own, which knows the threads and the failures of its library.
+ * An adapter or provider of Reknit's own, which knows the threads of its library.
  *
  * @hidden Internal; not part of the API.
  */
@@ -41,15 +41,5 @@ public interface ReactiveResult<T> extends DeferredResult<T> {
      */
     default void deliver(Executor callers, Runnable task) {
         callers.execute(task);
-    }
-
-    /** Returns the failure of an attempt as the policies see it. */
-    default Throwable wrap(Throwable failure) {
-        return failure;
-    }
-
-    /** Returns the failure of a call as the caller sees it. */
-    default Throwable unwrap(Throwable failure) {
-        return failure;
     }
 }
