@@ -72,7 +72,7 @@ class PacksTest {
         Map<String, Integer> sales = new TreeMap<>();
         json(run(code, "export"))
                 .forEach(each -> sales.put(
-                        each.get("key").asText(), each.at("/state/sold/tea").asInt()));
+                        each.get("key").asString(), each.at("/state/sold/tea").asInt()));
         return sales;
     }
 
@@ -90,7 +90,7 @@ class PacksTest {
 
     @Test
     void list_hasEachObjectOnce_andNoRemovedOne() throws IOException {
-        assertThat(json(run(0, "list", "--json")).get(0).findValuesAsText("key"))
+        assertThat(json(run(0, "list", "--json")).get(0).findValuesAsString("key"))
                 .containsExactlyElementsOf(original.sales.keySet());
         assertThat(run(0, "list").out()).containsPattern(town(5) + " .* packed ");
         assertThat(run(0, "verify").out()).contains("Nothing is wrong.");
