@@ -3,7 +3,6 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.event.Event.ThreadsExhausted;
 import dev.reknit.runtime.time.WorkerPool;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 
 /**
  * The threads for attempts that may be abandoned. Their number has no global limit, because one hung dependency could
@@ -14,11 +13,6 @@ import java.util.concurrent.ThreadFactory;
  */
 final class DetachedThreads {
     private static final String NAME = "reknit-attempt-";
-
-    private static final ThreadFactory VIRTUAL_THREADS = Thread.ofVirtual()
-            .name(NAME + "virtual-", 1)
-            .inheritInheritableThreadLocals(false)
-            .factory();
 
     private static final WorkerPool POOL = new WorkerPool(
             NAME,
@@ -31,7 +25,7 @@ final class DetachedThreads {
     /** Runs a task as soon as a thread is available. */
     static void execute(Runnable task, boolean onVirtualThread) {
         if (onVirtualThread) {
-            VIRTUAL_THREADS.newThread(task).start();
+            startVirtual(task);
         } else {
             boolean _ = POOL.execute(task);
         }
@@ -44,9 +38,16 @@ final class DetachedThreads {
      */
     static void executeNow(Runnable task, boolean onVirtualThread) {
         if (onVirtualThread) {
-            VIRTUAL_THREADS.newThread(task).start();
+            startVirtual(task);
         } else if (!POOL.offer(task)) {
             throw new RejectedExecutionException("the operating system has no thread left");
         }
+    }
+
+    private static void startVirtual(Runnable task) {
+        Thread.ofVirtual()
+                .name(NAME + "virtual")
+                .inheritInheritableThreadLocals(false)
+                .start(task);
     }
 }

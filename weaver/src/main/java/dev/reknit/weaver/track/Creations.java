@@ -70,7 +70,11 @@ final class Creations extends MethodVisitor {
 
     /** The tracked twin of a class; the class itself if it has none. */
     static String twin(String name) {
-        return REPLACED.contains(name) ? COLLECTIONS + "Tracked" + name.substring(name.lastIndexOf('/') + 1) : name;
+        if (!REPLACED.contains(name)) {
+            return name;
+        }
+        String simpleName = "Tracked" + name.substring(name.lastIndexOf('/') + 1);
+        return COLLECTIONS + simpleName;
     }
 
     @Override

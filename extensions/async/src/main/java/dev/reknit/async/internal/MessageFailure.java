@@ -1,7 +1,7 @@
 package dev.reknit.async.internal;
 
 /**
- * Stood in for the failure that Vert.x 4 created from a message. Nothing throws it, but a stored workflow run may have
+ * The stored form of a failure that Vert.x 4 created from a message. Nothing throws it, but a workflow run may have
  * recorded it, so its name and its field must stay.
  */
 final class MessageFailure extends RuntimeException {
