@@ -9,6 +9,7 @@ module dev.reknit.policies {
     requires com.github.benmanes.caffeine;
     requires java.management;
     requires jdk.jfr;
+    requires jdk.management;
     requires org.slf4j;
     requires static com.google.errorprone.annotations;
     requires static org.jspecify;

@@ -8,8 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
  * The threads for attempts that may be abandoned. Their number has no global limit, because one hung dependency could
  * exhaust that limit. Instead, each user of these threads limits its own share.
  *
- * <p>An attempt gets the kind of thread that its caller has. So virtual callers take no platform threads, and the
- * attempt of a platform caller, which may compute without end, holds no carrier.
+ * <p>An attempt gets the kind of thread that its caller has, so virtual callers that wait take no platform threads.
  */
 final class DetachedThreads {
     private static final String NAME = "reknit-attempt-";
@@ -23,9 +22,9 @@ final class DetachedThreads {
     private DetachedThreads() {}
 
     /** Runs a task as soon as a thread is available. */
-    static void execute(Runnable task, boolean onVirtualThread) {
-        if (onVirtualThread) {
-            startVirtual(task);
+    static void execute(Runnable task, boolean isOfVirtualCaller) {
+        if (isOfVirtualCaller && VirtualAttempts.ARE_POSSIBLE) {
+            VirtualAttempts.start(NAME + "virtual", task);
         } else {
             boolean _ = POOL.execute(task);
         }
@@ -36,18 +35,11 @@ final class DetachedThreads {
      *
      * @throws RejectedExecutionException if no thread is available
      */
-    static void executeNow(Runnable task, boolean onVirtualThread) {
-        if (onVirtualThread) {
-            startVirtual(task);
+    static void executeNow(Runnable task, boolean isOfVirtualCaller) {
+        if (isOfVirtualCaller && VirtualAttempts.ARE_POSSIBLE) {
+            VirtualAttempts.start(NAME + "virtual", task);
         } else if (!POOL.offer(task)) {
             throw new RejectedExecutionException("the operating system has no thread left");
         }
-    }
-
-    private static void startVirtual(Runnable task) {
-        Thread.ofVirtual()
-                .name(NAME + "virtual")
-                .inheritInheritableThreadLocals(false)
-                .start(task);
     }
 }

@@ -32,7 +32,8 @@
  *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},
  *       {@code ReactiveResult}, {@code LazyCall}, {@code LazyStage}, {@code GuardedStream},
  *       {@code UnfinishedResults}, {@code Coroutines}, {@code SuspendFunction}, {@code SuspendedCall}.
- *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code CapturedContext}.
+ *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code VirtualAttempts},
+ *       {@code CapturedContext}.
  *   <li>Events, traces and management: {@code AttemptEvents}, {@code EventDelivery},
  *       {@code BrokenListeners}, {@code ListenerFrame},
  *       {@code EventCounts}, {@code CallNumbers}, {@code CallTrace}, {@code Tracing}, {@code RunTracing},

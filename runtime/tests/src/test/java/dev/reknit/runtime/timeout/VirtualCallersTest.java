@@ -1,12 +1,16 @@
 package dev.reknit.runtime.timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import dev.reknit.Hedge;
 import dev.reknit.Redundant;
 import dev.reknit.Timeout;
+import dev.reknit.TimeoutException;
 import dev.reknit.TimeoutMode;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -14,6 +18,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +58,14 @@ class VirtualCallersTest {
         @Timeout(value = 100_000, mode = TimeoutMode.ABANDON, executor = Platform.class)
         Thread onExecutor() {
             return Thread.currentThread();
+        }
+
+        @Timeout(value = 20, mode = TimeoutMode.ABANDON)
+        void computeUntil(AtomicBoolean hasEnded, Runnable begun) {
+            begun.run();
+            while (!hasEnded.get()) {
+                Thread.onSpinWait();
+            }
         }
 
         /** The timer starts the second attempt. */
@@ -104,6 +118,26 @@ class VirtualCallersTest {
         for (FutureTask<Boolean> each : calls) {
             assertThat(each.get()).isTrue();
         }
+    }
+
+    @Test
+    void moreEndlessAttemptsThanCarriers_timeOut_andTheAddedCarriersAreRemoved() throws Exception {
+        var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+        int carriers = Runtime.getRuntime().availableProcessors();
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        AtomicInteger computing = new AtomicInteger();
+        try {
+            while (computing.get() <= carriers) {
+                FutureTask<Throwable> call = start(
+                        true, () -> catchThrowable(() -> service.computeUntil(hasEnded, computing::incrementAndGet)));
+                assertThat(call.get()).isInstanceOf(TimeoutException.class);
+            }
+            assertThat(start(true, () -> "ran").get()).isEqualTo("ran");
+        } finally {
+            hasEnded.set(true);
+        }
+
+        await().forever().until(() -> scheduler.getParallelism() == carriers);
     }
 
     @Test

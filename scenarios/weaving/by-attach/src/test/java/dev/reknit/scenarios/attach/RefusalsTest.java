@@ -93,6 +93,7 @@ class RefusalsTest {
                                 "durable.Nested$Before: @Checkpointed",
                                 "durable.Nested$Box: @Checkpointed",
                                 "durable.Orders: @Checkpointed",
+                                "durable.Playlist: @Checkpointed",
                                 "durable.Savings: @Checkpointed",
                                 "durable.Tasks: @Checkpointed",
                                 "durable.Club$Replayed: @Checkpointed",
