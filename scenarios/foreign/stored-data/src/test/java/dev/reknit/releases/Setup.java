@@ -93,10 +93,11 @@ final class Setup {
 
     /** Points {@link Console#DATABASE} at a server, for applications in a folder. */
     static void connect(Path folder, PostgresDatabase server) throws IOException {
-        int port = URI.create(server.url().substring("jdbc:".length())).getPort();
+        URI url = URI.create(server.url().substring("jdbc:".length()));
         Files.writeString(
                 folder.resolve(SERVICE_FILE),
-                "[fixture]\nhost=127.0.0.1\nport=" + port + "\ndbname=postgres\nuser=postgres\n");
+                "[fixture]\nhost=127.0.0.1\nport=" + url.getPort() + "\ndbname="
+                        + url.getPath().substring(1) + "\nuser=postgres\n");
     }
 
     static void execute(PostgresDatabase server, String sql) throws SQLException {
