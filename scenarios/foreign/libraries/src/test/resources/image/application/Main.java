@@ -4,9 +4,9 @@ import com.acme.*;
 public class Main {
     public static void main(String[] args) throws Exception {
         switch (args[0]) {
-            case "Sync" -> Sync.main(args);
-            case "Visits" -> Visits.main(args);
-            case "Fetch" -> Fetch.main(new String[] {args[1]});
+            case "Sync" -> new Sync().main();
+            case "Visits" -> new Visits().main();
+            case "Fetch" -> new Fetch().main(new String[] {args[1]});
             case "calls" -> System.out.println(new Calls().run(args[1]));
             case "rollback" -> System.out.println(new Rollbacks().run(args[1]));
             default -> {
