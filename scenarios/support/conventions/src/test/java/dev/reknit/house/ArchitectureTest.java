@@ -153,6 +153,7 @@ class ArchitectureTest {
                         "javax.crypto..",
                         "javax.management..",
                         "jdk.jfr..",
+                        "jdk.management",
                         "org.slf4j..",
                         "com.github.luben.zstd..",
                         "com.github.benmanes.caffeine.."))
