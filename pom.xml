@@ -853,6 +853,7 @@
             </activation>
             <properties>
                 <invoker.skip>true</invoker.skip>
+                <skipITs>true</skipITs>
                 <skipTests>true</skipTests>
             </properties>
         </profile>
