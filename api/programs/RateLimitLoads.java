@@ -53,6 +53,7 @@ public class RateLimitLoads {
                 Guard.policy(Resilient.class)
                         .with(Resilient::timeout, load.timeout)
                         .with(Resilient::callTimeout, load.callTimeout),
+                Guard.idempotent(true),
                 Guard.policy(RateLimit.class)
                         .with(RateLimit::value, load.permits)
                         .with(RateLimit::window, load.windowSeconds)

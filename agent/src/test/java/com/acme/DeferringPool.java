@@ -1,5 +1,6 @@
 package com.acme;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,9 +17,11 @@ public final class DeferringPool {
     final List<Commands> servers = List.of();
 
     @Redundant(from = "servers")
+    @Idempotent
     Commands reads;
 
     @Redundant(from = "servers")
+    @Idempotent
     Commands writes;
 
     public static void main(String[] arguments) {}

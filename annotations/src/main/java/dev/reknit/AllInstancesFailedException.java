@@ -13,6 +13,7 @@ public final class AllInstancesFailedException extends FaultToleranceException i
     private static final long serialVersionUID = 1;
 
     private final transient List<InstanceFailure> failures;
+    private final Duration retryAfter;
 
     /**
      * Creates the exception.
@@ -21,11 +22,23 @@ public final class AllInstancesFailedException extends FaultToleranceException i
      * @param failures each failure, in the order of the attempts; may be empty when there was no instance
      */
     public AllInstancesFailedException(String message, List<InstanceFailure> failures) {
+        this(message, failures, Duration.ZERO);
+    }
+
+    /**
+     * Creates the exception for instances that have all asked for a delay, as by a {@code Retry-After} header.
+     *
+     * @param message the detail message
+     * @param failures each failure, in the order of the attempts
+     * @param retryAfter the shortest of the delays; zero if only the failures themselves can name one
+     */
+    public AllInstancesFailedException(String message, List<InstanceFailure> failures, Duration retryAfter) {
         super(
                 "Redundant",
                 message,
                 failures.isEmpty() ? null : failures.getLast().failure());
         this.failures = List.copyOf(failures);
+        this.retryAfter = retryAfter;
         for (InstanceFailure each : failures.subList(0, Math.max(0, failures.size() - 1))) {
             if (each.failure() != getCause()) {
                 addSuppressed(each.failure());
@@ -41,9 +54,12 @@ public final class AllInstancesFailedException extends FaultToleranceException i
         return failures == null ? List.of() : failures;
     }
 
-    /** Returns the shortest delay that the failures ask for, or zero if any failure has no such hint. */
+    /** Returns the shortest delay that the instances ask for, or zero if any failure has no such hint. */
     @Override
     public Duration retryAfter() {
+        if (retryAfter != null && retryAfter.isPositive()) { // The field is null if an older release serialized this.
+            return retryAfter;
+        }
         Duration shortest = Duration.ZERO;
         for (InstanceFailure each : failures()) {
             Duration hint = each.failure() instanceof RetryAfter busy ? busy.retryAfter() : Duration.ZERO;

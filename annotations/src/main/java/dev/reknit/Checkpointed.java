@@ -78,10 +78,9 @@ public @interface Checkpointed {
     boolean arguments() default false;
 
     /**
-     * Whether a result that {@link Classify} counts as failed is rolled back like an exception. With {@link Retry} or
-     * {@link Redundant}, it always is. Set it if a {@link Fallback} replaces such a result; write {@code false} to
-     * confirm that the changes must stay, as a record of the failure does. On a class, it applies to the methods that
-     * have no state annotation.
+     * Whether a result that {@link Classify} counts as failed is rolled back like an exception. With {@link Retry},
+     * {@link Redundant} or {@link Fallback}, it always is. On a class, it applies to the methods that have
+     * no state annotation.
      * Example: {@code rollBackFailedResult = true}.
      */
     boolean rollBackFailedResult() default false;

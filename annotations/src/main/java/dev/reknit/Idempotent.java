@@ -26,10 +26,9 @@ import java.lang.annotation.Target;
  *
  * <p>Only a method that is declared idempotent gets a buffer rewound that a failed attempt has moved.
  *
- * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not. {@code @Resilient},
- * pools and {@code HttpFailures} read the HTTP method from a request among the arguments, or from the annotation of a
- * client interface. The build rejects a repeated HTTP call that has neither. The annotation goes in the same places as
- * {@link Classify}.
+ * <p>{@code @Resilient}, pools and the built-in classifiers need this annotation, unless a request among the arguments
+ * or the annotation of a client interface shows the HTTP method. For any other policy, a call without it is idempotent,
+ * unless a {@link Classifier} sees that it is not. The annotation goes in the same places as {@link Classify}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -38,9 +38,8 @@ public @interface Journaled {
     boolean arguments() default false;
 
     /**
-     * Whether a result that {@link Classify} counts as failed is rolled back like an exception. With {@link Retry} or
-     * {@link Redundant}, it always is. Set it if a {@link Fallback} replaces such a result; write {@code false} to
-     * confirm that the changes must stay, as a record of the failure does.
+     * Whether a result that {@link Classify} counts as failed is rolled back like an exception. With {@link Retry},
+     * {@link Redundant} or {@link Fallback}, it always is.
      * Example: {@code rollBackFailedResult = true}.
      */
     boolean rollBackFailedResult() default false;

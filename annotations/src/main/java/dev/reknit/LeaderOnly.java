@@ -17,7 +17,7 @@ import java.time.temporal.ChronoUnit;
  * }</pre>
  *
  * <p>The first process to call a method with the name leads until it ends or loses its lease. In the second case, running
- * calls are interrupted and throw {@link LockedException}. The method must return {@code void}.
+ * calls are interrupted. Inside a transaction, they also throw {@link LockedException}. The method must return {@code void}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,6 +17,7 @@ import java.time.temporal.ChronoUnit;
  * private final List<Mirror> mirrors = ...;
  *
  * @Redundant(from = "mirrors", strategy = Strategy.ROUND_ROBIN)
+ * @Idempotent
  * private Mirror mirror;
  * }</pre>
  *
@@ -25,7 +26,8 @@ import java.time.temporal.ChronoUnit;
  * is then tried again. No more than {@link #maxEjectedPercent()} of the instances are ejected at once. When all fail,
  * the caller gets an {@link AllInstancesFailedException} that carries every failure. {@link Classify} and
  * {@link Idempotent}, on the field or on a method of its interface, determine what counts as a failure and whether a
- * call may be sent again. Like {@code @Resilient}, a pool classifies HTTP calls by default.
+ * call may be sent again. Like {@code @Resilient}, a pool classifies HTTP calls by default, and needs
+ * {@code @Idempotent} for a method that shows no HTTP request.
  *
  * <p><b>On a method</b>, {@link #alternates()} names alternative implementations, and {@link #accept()} a test of the
  * result: a recovery block (Randell, <cite>System structure for software fault tolerance</cite>, 1975). They are tried
@@ -135,7 +137,8 @@ public @interface Redundant {
 
     /**
      * On a field: how long the first ejection lasts, in {@link #ejectionTimeUnit()}; the n-th in succession lasts n
-     * times as long. 1 or more.
+     * times as long. An instance that asks for a shorter delay, as by {@code Retry-After}, is ejected for that delay.
+     * 1 or more.
      */
     @InUnit("ejectionTimeUnit")
     long ejectionTime() default 30_000;

@@ -21,9 +21,10 @@ import java.util.concurrent.Executor;
  * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #mode()} and {@link #executor()} are
  * additions. The thread is
  * interrupted when the time is up, never earlier and never after the method has returned, and its interrupt flag is
- * cleared before the exception is thrown. A late result is discarded, unless the method is {@link Atomic} or
- * {@link Journaled}, or is {@link Checkpointed} and has changed state, since those changes stay. Such a method must
- * throw if it stops early at the interrupt. An interrupt from elsewhere before the timeout is preserved.
+ * cleared before the exception is thrown. A late result is discarded, unless its attempt has taken effect: the method
+ * is not {@link Idempotent}, has committed a transaction, is {@link Atomic} or {@link Journaled}, or is
+ * {@link Checkpointed} and has changed state. Such a method must throw if it stops early at the interrupt. An interrupt
+ * from elsewhere before the timeout is preserved.
  *
  * <p>A method that returns {@link java.util.concurrent.CompletionStage} or
  * {@link java.util.concurrent.CompletableFuture} is timed until the stage completes. When the time is up the returned

@@ -4,6 +4,7 @@ import dev.reknit.BreakerScope;
 import dev.reknit.Bulkhead;
 import dev.reknit.Checkpointed;
 import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Locked;
 import dev.reknit.RateLimit;
@@ -101,6 +102,7 @@ public final class Doubtful {
     /** The source of its instances was renamed. */
     public static class FaultyPool extends Counting {
         @Redundant(from = "former")
+        @Idempotent
         private Runnable pool;
 
         public void direct() {

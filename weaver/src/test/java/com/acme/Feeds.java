@@ -2,6 +2,7 @@ package com.acme;
 
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
@@ -137,6 +138,7 @@ public class Feeds {
         final List<Jobs> members = List.of();
 
         @Redundant(from = "members")
+        @Idempotent
         Jobs jobs;
 
         @RateLimit
@@ -154,6 +156,7 @@ public class Feeds {
         final List<Topics> members = List.of();
 
         @Redundant(from = "members")
+        @Idempotent
         Topics topics;
     }
 }

@@ -105,7 +105,6 @@ final class WeaveReporter {
     private static boolean isAlwaysLogged(@Nullable WeaveCode code) {
         return code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
                 || code == WeaveCode.REST_CLIENT_UNGUARDED
-                || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
                 || code == WeaveCode.NESTED_CALL_NOT_ATOMIC
                 || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY
                 || code == WeaveCode.STATE_MAY_BE_SERVICE

@@ -9,7 +9,6 @@ import com.acme.Hopeless;
 import com.acme.Overridden;
 import com.acme.Overriding;
 import com.acme.Plain;
-import com.acme.Undeclared;
 import dev.reknit.agent.Program.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,20 +168,6 @@ class AgentIT {
         assertThat(result.out()).isEmpty();
         assertThat(result.errors())
                 .contains("Exception in thread", "it is on com.acme.Overridden.run(), which this overrides");
-    }
-
-    @Test
-    void undeclaredIdempotency_isLoggedWithTheAnnotationToAdd() throws Exception {
-        Result result = Program.java()
-                .agent()
-                .classPath(Jars.pack(folder.resolve("undeclared.jar"), Undeclared.class), Jars.annotations(folder))
-                .main(Undeclared.class)
-                .run()
-                .ok();
-
-        assertThat(result.errors())
-                .containsOnlyOnce("code=REPEAT_MAY_BE_WITHHELD class=com.acme.Undeclared member=main(String[])")
-                .contains("add @Idempotent");
     }
 
     @Test

@@ -33,9 +33,9 @@ import java.time.temporal.ChronoUnit;
  * {@link CircuitBreakerOpenException} until a trial succeeds. If attempts keep timing out, those that the server could
  * not answer in time are rejected with {@link BulkheadException}. No call to a healthy server is rejected.
  *
- * <p>HTTP calls need no {@link Classify}: a 503 is a failure, a 404 is an answer, and a POST is sent once. If the
- * request is not among the arguments, the build asks for {@link Idempotent}. Any other call may be executed more than
- * once, unless it is declared {@code @Idempotent(false)}.
+ * <p>A call is repeated only if that is known to be safe. The build asks for {@link Idempotent}, unless a request among
+ * the arguments or the annotation of a client interface shows the HTTP method. HTTP calls need no {@link Classify}: a
+ * 503 is a failure, a 404 is an answer, and a POST is sent once.
  *
  * <p>This annotation stands for the four policies on its declaration, its <em>parts</em>. Their settings, events and
  * meters apply, and their values rank as defaults, below any setting. A {@link Retry}, {@link CircuitBreaker},

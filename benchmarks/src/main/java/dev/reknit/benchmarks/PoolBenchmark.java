@@ -1,5 +1,6 @@
 package dev.reknit.benchmarks;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import java.util.ArrayList;
@@ -79,21 +80,27 @@ public class PoolBenchmark {
     private final List<Store> withBroken = List.of(new Broken(), new Well(2), new Well(3));
 
     @Redundant(from = "stores")
+    @Idempotent
     private Store failover;
 
     @Redundant(from = "mutable")
+    @Idempotent
     private Store failoverMutable;
 
     @Redundant(from = "stores", strategy = Strategy.ROUND_ROBIN)
+    @Idempotent
     private Store inTurn;
 
     @Redundant(from = "stores", strategy = Strategy.LEAST_LOADED)
+    @Idempotent
     private Store leastLoaded;
 
     @Redundant(from = "withBroken", ejectAfter = 0)
+    @Idempotent
     private Store failsOver;
 
     @Redundant(from = "stores", strategy = Strategy.FASTEST)
+    @Idempotent
     private Store fastest;
 
     private final PoolPeers peers = new PoolPeers();

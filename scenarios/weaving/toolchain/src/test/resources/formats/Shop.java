@@ -3,6 +3,7 @@ package com.acme.shop;
 import com.acme.tree.Node;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.Idempotent;
 import dev.reknit.Journaled;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
@@ -77,6 +78,7 @@ class Mail {
     private final List<Supplier<String>> servers = List.of(() -> "sent");
 
     @Redundant(from = "servers")
+    @Idempotent
     private Supplier<String> pool;
 
     static void use() {

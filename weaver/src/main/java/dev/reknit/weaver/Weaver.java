@@ -238,8 +238,7 @@ public final class Weaver {
      */
     public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
         Rules.ForClass fromRules = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
-        ClassPlan selected = Selection.select(
-                type, index, fromRules, configured, hints, tracking == null ? _ -> Set.of() : tracking::subtypes);
+        ClassPlan selected = Selection.select(type, index, fromRules, configured, hints);
         if (running) {
             selected = selected.refusingOnlyForData();
         }

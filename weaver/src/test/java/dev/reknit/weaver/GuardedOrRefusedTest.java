@@ -149,11 +149,11 @@ class GuardedOrRefusedTest {
                 .singleElement()
                 .asString()
                 .startsWith("ERROR")
-                .contains("covers no method", "Client.fetch()");
+                .contains("does not cover the inherited", "Client.fetch()");
         assertThat(problems(Doubtful.Prices.class))
                 .singleElement()
                 .asString()
-                .startsWith("WARNING")
+                .startsWith("ERROR")
                 .contains("does not cover the inherited", "Client.fetch()");
     }
 

@@ -53,12 +53,12 @@ class ReadOnceTest {
     /** An argument, and whether it can be rewound. */
     enum Given {
         BYTES("stream", true),
-        BUFFERED("stream", true),
+        BUFFERED("stream", false),
         FILE("stream", true),
         SOCKET("stream", false),
         STAGED_BYTES("staged", true),
         STAGED_SOCKET("staged", false),
-        TEXT("reader", true),
+        TEXT("reader", false),
         DECODED("reader", false),
         ITERATOR("iterator", false),
         ELEMENTS("elements", false),
@@ -186,12 +186,28 @@ class ReadOnceTest {
     }
 
     @Test
-    void streamLongerThanTheBuffer_isNotRetried() throws Throwable {
-        set("broken", 1);
-        InputStream large = new BufferedInputStream(Given.socket(new byte[1 << 20]));
+    void callersMarkOfAStream_staysAfterASuccess() throws Throwable {
+        for (Given each : List.of(Given.BYTES, Given.BUFFERED)) {
+            InputStream stream = (InputStream) each.make();
+            stream.mark(DATA.length() + 1);
+            assertThat(stream.skip(2)).isEqualTo(2);
 
-        assertThat(catchThrowable(() -> call("stream", large))).hasMessage("broken");
-        assertThat(found()).hasSize(1);
+            assertThat(call("stream", stream)).isEqualTo("ta");
+
+            stream.reset();
+            assertThat(stream).hasContent(DATA);
+        }
+    }
+
+    @Test
+    void callersMarkOfAReader_staysAfterASuccess() throws Throwable {
+        StringReader reader = new StringReader(DATA);
+        assertThat(reader.skip(2)).isEqualTo(2);
+
+        assertThat(call("reader", reader)).isEqualTo("ta");
+
+        reader.reset();
+        assertThat(reader.readAllAsString()).isEqualTo(DATA);
     }
 
     @Test

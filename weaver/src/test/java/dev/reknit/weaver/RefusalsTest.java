@@ -3,6 +3,7 @@ package dev.reknit.weaver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
@@ -61,6 +62,7 @@ class RefusalsTest {
 
     static final class Loaded {
         @Redundant(from = "all")
+        @Idempotent
         private Callable<String> any;
 
         private final List<Callable<String>> all = List.of();

@@ -9,6 +9,7 @@ import dev.reknit.benchmarks.incident.Situation.Handlers;
 import dev.reknit.benchmarks.incident.Situation.Key;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Guard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +100,8 @@ final class Application {
                         .with(Resilient::timeout, timeout)
                         .with(Resilient::callTimeout, batch ? 120_000 : 2 * timeout)
                         .with(Resilient::awaitRecovery, batch)
-                        .with(Resilient::answers, NoSuchKey.class));
+                        .with(Resilient::answers, NoSuchKey.class),
+                Guard.idempotent(true));
     }
 
     static Result run(Situation situation, Guards guards, long seed) {

@@ -47,7 +47,11 @@ enum Contender {
     Caller caller(Client client, Tuning tuning) {
         return switch (this) {
             case NONE -> client::send;
-            case RESILIENT -> reknit(client, policy(Resilient.class).with(Resilient::timeout, client.timeoutMillis()));
+            case RESILIENT ->
+                reknit(
+                        client,
+                        policy(Resilient.class).with(Resilient::timeout, client.timeoutMillis()),
+                        Guard.idempotent(true));
             case RETRY -> withClientTimeout(client, policy(Retry.class));
             case RETRY_BREAKER ->
                 withClientTimeout(

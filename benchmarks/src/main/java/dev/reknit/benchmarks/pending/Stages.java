@@ -2,6 +2,7 @@ package dev.reknit.benchmarks.pending;
 
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
 import io.smallrye.faulttolerance.api.TypedGuard;
@@ -50,6 +51,7 @@ abstract class Stages implements Supplier<String> {
     static final class Preset extends Stages {
         @Override
         @Resilient
+        @Idempotent
         CompletionStage<String> call() {
             return send();
         }

@@ -6,6 +6,7 @@ import dev.failsafe.FailsafeExecutor;
 import dev.failsafe.RetryPolicy;
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
@@ -43,6 +44,7 @@ public final class StackSites {
 
         @Override
         @Resilient
+        @Idempotent
         public String get(String key) {
             return work.get(key);
         }

@@ -1,6 +1,7 @@
 package dev.reknit.benchmarks.startup;
 
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
 import java.io.IOException;
@@ -14,6 +15,7 @@ final class AnnotatedCall {
     }
 
     @Resilient
+    @Idempotent
     String resilient() throws IOException {
         return FirstUse.work();
     }

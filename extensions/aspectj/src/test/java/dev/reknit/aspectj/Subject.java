@@ -3,6 +3,7 @@ package dev.reknit.aspectj;
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
 import dev.reknit.Hedge;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import java.util.List;
@@ -19,11 +20,13 @@ class Subject {
     private int state;
 
     @Redundant(from = "sources")
+    @Idempotent
     private IntSupplier source;
 
     private static final List<IntSupplier> SHARED = List.of(() -> 5);
 
     @Redundant(from = "SHARED")
+    @Idempotent
     private static IntSupplier shared;
 
     @Redundant(from = "sources")

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /**
  * Creates one OpenTelemetry instrument per meter type. Counters and gauges read all meters of their type in a callback.
- * Kinds, units and buckets are those of MicroProfile Fault Tolerance 4.1.
+ * The units are codes of UCUM, as OpenTelemetry prescribes. The buckets are those of MicroProfile Fault Tolerance 4.1.
  */
 final class Instruments implements MeterListener {
     private static final double NANOS = 1e9;
@@ -59,7 +59,7 @@ final class Instruments implements MeterListener {
         Map<Meter, Attributes> meters = new ConcurrentHashMap<>();
         Consumer<ObservableLongMeasurement> reading =
                 to -> meters.forEach((meter, attributes) -> to.record(meter.value(), attributes));
-        String unit = type.unit() == Unit.NANOSECONDS ? "nanoseconds" : "";
+        String unit = type.unit() == Unit.NANOSECONDS ? "ns" : "";
         // The time that a breaker has spent in a state only grows, so it is exported as a counter.
         switch (type.equals(Catalogue.BREAKER_STATE) ? MeterType.Kind.COUNTER : type.kind()) {
             case COUNTER ->
@@ -70,7 +70,8 @@ final class Instruments implements MeterListener {
                         .buildWithCallback(reading)::close);
             case GAUGE ->
                 endings.add(telemetry
-                        .upDownCounterBuilder(type.name())
+                        .gaugeBuilder(type.name())
+                        .ofLongs()
                         .setDescription(type.description())
                         .setUnit(unit)
                         .buildWithCallback(reading)::close);
@@ -80,7 +81,7 @@ final class Instruments implements MeterListener {
                         telemetry
                                 .histogramBuilder(type.name())
                                 .setDescription(type.description())
-                                .setUnit("seconds")
+                                .setUnit("s")
                                 .setExplicitBucketBoundariesAdvice(BUCKETS)
                                 .build());
         }

@@ -4,6 +4,8 @@ import dev.reknit.runtime.GuardedStream;
 import dev.reknit.runtime.ReactiveResult;
 import org.reactivestreams.FlowAdapters;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Operators;
+import reactor.util.context.Context;
 
 /** Guards each subscription to a {@link Flux}. The subscriber's context reaches each attempt. */
 final class FluxResult implements ReactiveResult<Flux<Object>> {
@@ -21,7 +23,10 @@ final class FluxResult implements ReactiveResult<Flux<Object>> {
 
     @Override
     public Flux<Object> defer(Call<Flux<Object>> call) {
-        return Flux.deferContextual(context -> FlowAdapters.toPublisher(
-                GuardedStream.of(this, call, attempt -> FlowAdapters.toFlowPublisher(attempt.contextWrite(context)))));
+        return Flux.deferContextual(context -> FlowAdapters.toPublisher(GuardedStream.of(
+                this,
+                call,
+                attempt -> FlowAdapters.toFlowPublisher(attempt.contextWrite(context)),
+                element -> Operators.onDiscard(element, Context.of(context)))));
     }
 }

@@ -43,18 +43,28 @@ final class MonoResult implements ReactiveResult<Mono<Object>> {
         @Override
         public CompletableFuture<?> apply(Mono<Object> result) {
             CompletableFuture<?> value = known(result);
-            return value != null ? value : new MonoAttempt(result, Context.of(sink.contextView()));
+            return value != null ? value : new MonoAttempt(this, result, Context.of(sink.contextView()));
         }
 
         @Override
         protected @Nullable CompletableFuture<?> known(Mono<Object> result) {
             try {
-                return result instanceof Fuseable.ScalarCallable<?> constant
-                        ? CompletableFuture.completedFuture(constant.call())
-                        : null;
+                if (!(result instanceof Fuseable.ScalarCallable<?> constant)) {
+                    return null;
+                }
+                Object value = constant.call();
+                if (value != null) {
+                    yielded(value);
+                }
+                return CompletableFuture.completedFuture(value);
             } catch (Throwable ofMonoError) {
                 return null; // A subscription delivers the failure unwrapped.
             }
+        }
+
+        @Override
+        protected void discard(Object value) {
+            Operators.onDiscard(value, Context.of(sink.contextView()));
         }
 
         @Override
@@ -69,10 +79,12 @@ final class MonoResult implements ReactiveResult<Mono<Object>> {
     }
 
     private static final class MonoAttempt extends LazyStage implements CoreSubscriber<Object> {
+        private final MonoCall call;
         private final Mono<Object> source;
         private final Context context;
 
-        MonoAttempt(Mono<Object> source, Context context) {
+        MonoAttempt(MonoCall call, Mono<Object> source, Context context) {
+            this.call = call;
             this.source = source;
             this.context = context;
         }
@@ -96,8 +108,11 @@ final class MonoResult implements ReactiveResult<Mono<Object>> {
 
         @Override
         public void onNext(Object value) {
-            if (isStopped() || !complete(value)) {
-                Operators.onDiscard(value, context);
+            if (isStopped()) {
+                call.discard(value);
+            } else {
+                call.yielded(value);
+                complete(value);
             }
         }
 

@@ -26,7 +26,8 @@ class WholeCallPublishersTest {
             policy(Resilient.class)
                     .with(Resilient::callTimeout, 7_000)
                     .with(Resilient::awaitRecovery, true)
-                    .with(Resilient::answers, NoSuchElementException.class));
+                    .with(Resilient::answers, NoSuchElementException.class),
+            Guard.idempotent(true));
 
     @Test
     void hang_isCancelledAtTheCallTimeout(VirtualTime time) {

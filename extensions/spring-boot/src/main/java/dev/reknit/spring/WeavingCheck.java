@@ -11,6 +11,7 @@ import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.spring.ReknitProperties.Check;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -64,6 +65,8 @@ final class WeavingCheck implements SmartInitializingSingleton {
             for (Class<?> own = ApplicationClasses.classOf(each, beans); own != null; own = own.getSuperclass()) {
                 if (isNotWoven(own)) {
                     unwoven.add(own);
+                } else if (ApplicationClasses.isOfApplication(own)) {
+                    requireNoRefusal(own);
                 }
             }
         }
@@ -83,6 +86,18 @@ final class WeavingCheck implements SmartInitializingSingleton {
                 (durable ? "Durable objects would start empty and save nothing" : "Reknit's annotations have no effect")
                         + ", because these classes are not woven: " + names + ".",
                 remedy(unwoven));
+    }
+
+    /** Fails for a class of which the agent has made a method throw, because its annotations have an error. */
+    private static void requireNoRefusal(Class<?> type) {
+        try {
+            Field reason = type.getDeclaredField(MissingWeaving.REFUSAL);
+            reason.setAccessible(true);
+            throw new NotWovenException(
+                    "The annotations of " + type.getName() + " have an error.", String.valueOf(reason.get(null)));
+        } catch (ReflectiveOperationException | LinkageError hasNone) {
+            // All methods of the class are woven as annotated.
+        }
     }
 
     private static String remedy(Set<Class<?>> unwoven) {

@@ -99,7 +99,9 @@ class CloudCompatibilityTest {
                     assertThat(time.now()).isEqualTo(Duration.ofSeconds(seconds));
                 },
                 setting);
-        assertThat(log).doesNotContain("WARN", "ERROR");
+        // A global order also meets the plans that other tests have left in the system's environment.
+        assertThat(log.getAll().lines().filter(each -> !each.matches(".*PLAN_REJECTED method=\\w+Test.*")))
+                .noneMatch(each -> each.contains("WARN") || each.contains("ERROR"));
         assertThat(events.codes()).map(String::valueOf).isSubsetOf("TIMED_OUT", "CONFIGURATION_CHANGED");
     }
 

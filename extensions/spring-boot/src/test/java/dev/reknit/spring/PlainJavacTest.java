@@ -89,6 +89,15 @@ class PlainJavacTest {
                 }
             }
 
+            @Service
+            @org.springframework.context.annotation.Profile("undeclared")
+            class Payments {
+                @dev.reknit.preset.Resilient
+                String pay() {
+                    return "paid";
+                }
+            }
+
             class OrdersTest {
                 @org.junit.jupiter.api.Test
                 void places() {
@@ -219,5 +228,14 @@ class PlainJavacTest {
         assertThat(run(withAgent(), "shop.Tests")).contains("order 1");
         assertThat(run(classPath, "shop.Plain", "-javaagent:" + AGENT + "=exclude=shop.Orders"))
                 .contains("code=RECOVERY_CLASS_NOT_WOVEN storedClass=shop.Orders", "-javaagent:");
+    }
+
+    @Test
+    void agentRefusesTheOnlyMethodOfABean_startFailsWithTheReason() throws Exception {
+        String output = run(withAgent(), "shop.Shop", "-Dspring.profiles.active=undeclared");
+
+        assertThat(output.substring(output.indexOf("APPLICATION FAILED TO START")))
+                .contains("shop.Payments.pay()", "@Idempotent(false) for a write")
+                .doesNotContain("not woven");
     }
 }

@@ -2,7 +2,9 @@ package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Classify;
 import dev.reknit.Retry;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -44,6 +46,16 @@ class ReactiveTransactionsTest {
         @Retry(jitter = 0)
         Flux<String> postAll(Mono<String> work) {
             return work.flux();
+        }
+
+        @Retry(jitter = 0)
+        @Classify(failIf = "isDeclined")
+        Mono<String> classified(Mono<String> work) {
+            return work;
+        }
+
+        private boolean isDeclined(String result) {
+            return result.equals("declined");
         }
     }
 
@@ -117,5 +129,21 @@ class ReactiveTransactionsTest {
     @Test
     void callOnThisWithoutTransaction_hasOneForEachAttempt() {
         assertEachAttemptHasATransaction(proxy -> target(proxy).post(conflictsOnce));
+    }
+
+    @Test
+    void checkedException_isRolledBackBeforeItsRetry() {
+        assertEachAttemptHasATransaction(proxy -> proxy.post(conflictsOnce.onErrorMap(IOException::new)));
+    }
+
+    @Test
+    void failedResult_isRolledBackBeforeItsRetry() {
+        assertEachAttemptHasATransaction(proxy -> proxy.classified(conflictsOnce.onErrorReturn("declined")));
+    }
+
+    @Test
+    void joinedFailedResult_leavesTheRetryToTheCaller() {
+        assertEachAttemptHasATransaction(
+                proxy -> proxy.classified(proxy.classified(conflictsOnce.onErrorReturn("declined"))));
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Idempotent;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Deadline;
 import java.time.Duration;
@@ -18,6 +19,7 @@ class ResilientAttributesBeanTest {
         final List<Duration> deadlines = new ArrayList<>();
 
         @Resilient(timeout = 0)
+        @Idempotent
         void call(RuntimeException failure, int failures) {
             deadlines.add(Deadline.remaining().orElseThrow());
             if (deadlines.size() <= failures) {

@@ -3,6 +3,7 @@ package dev.reknit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Idempotent;
 import dev.reknit.preset.Resilient;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +20,7 @@ class ResilientBeanTest {
 
     public interface Stock {
         @Resilient(timeout = 600_000)
+        @Idempotent
         Object available();
     }
 

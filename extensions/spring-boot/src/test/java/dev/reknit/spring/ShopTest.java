@@ -11,6 +11,7 @@ import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.FailedCall;
 import dev.reknit.Fallback;
 import dev.reknit.FallbackHandler;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
@@ -126,6 +127,7 @@ class ShopTest {
 
     static class Tenants {
         @Redundant(from = "all")
+        @Idempotent
         Runnable mirror;
 
         List<Runnable> all = List.of(new Mirror("https://shop:geheim@mirror"));

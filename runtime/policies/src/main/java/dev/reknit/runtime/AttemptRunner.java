@@ -153,6 +153,12 @@ final class AttemptRunner {
         return used == null ? null : used.rewind(run.classification().isDeclaredIdempotent());
     }
 
+    /** Returns the body that an engine has passed; null for the guarded method's own. */
+    @Nullable
+    Attempt body() {
+        return body;
+    }
+
     /** See {@link Run#attempt}. */
     void redirect(@Nullable Invoker target) {
         alternate = target;

@@ -191,6 +191,13 @@ final class AttemptStages {
         return restFinder == null ? null : restFinder.apply(value);
     }
 
+    /** See {@link Run#handOver}. */
+    void handOver(Throwable received) {
+        if (starter instanceof LazyCall<?> subscription) {
+            subscription.handOver(received);
+        }
+    }
+
     /** Returns the token that identifies this call in the caller's stage and its dependents; null without a stage. */
     @Nullable
     Object stageToken() {

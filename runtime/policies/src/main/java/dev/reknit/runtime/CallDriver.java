@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.LayerChain.Step;
+import dev.reknit.runtime.internal.VerticleQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,7 @@ final class CallDriver {
     }
 
     private static Step waitFor(Run run) {
-        try {
+        try (var _ = Thread.currentThread().isVirtual() ? VerticleQueue.leave() : null) {
             Pause.sleep(run, run.layers().waitNanos());
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();

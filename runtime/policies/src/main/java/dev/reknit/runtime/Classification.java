@@ -92,6 +92,9 @@ public final class Classification {
     /** Whether the last classifier is {@link HttpOutcomes}. */
     private final boolean readsHttpOutcomes;
 
+    /** See {@link #needsDeclaration()}. */
+    private final boolean needsDeclaration;
+
     /** The value of {@link Classify#connectsOnce}. */
     private final boolean connectsOnce;
     /** How calls of the method affect the calls that enclose them. */
@@ -112,6 +115,7 @@ public final class Classification {
         limitsRetryAfter = true;
         readsHttp = false;
         readsHttpOutcomes = false;
+        needsDeclaration = false;
         connectsOnce = false;
         effect = Effect.NONE;
         site = null;
@@ -157,6 +161,10 @@ public final class Classification {
         inspectsResults = inspects && value != Void.class;
         readsHttp = hasHttpClassifier;
         readsHttpOutcomes = classifiers.length > 0 && classifiers[classifiers.length - 1] instanceof HttpOutcomes;
+        needsDeclaration = impliesHttp
+                && declared == null
+                && (readsHttpOutcomes || (readsHttp && !HttpOutcomes.showsRequest(method)))
+                && !(method.isPooled() && ((PooledMethod) method).isVote());
         if (idempotent != null) {
             effect = idempotent ? Effect.NONE : Effect.MARKS;
         } else {
@@ -494,8 +502,16 @@ public final class Classification {
      * Returns whether a classifier asks for a longer delay than {@link #maxRetryAfter}; in a pool, for every member.
      */
     public boolean asksForTooLong(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
-        if (classifiers.length == 0 || !limitsRetryAfter) {
+        if (!limitsRetryAfter) {
             return false;
+        }
+        if (classifiers.length == 0) {
+            // Only a pool's classifier can have asked. The delay of a member's own policy is not limited.
+            return failure != null
+                    && Causes.isExhaustedPool(failure)
+                    && failure instanceof RetryAfter pool
+                    && pool.retryAfter().compareTo(maxRetryAfter) > 0
+                    && Causes.members(failure).stream().noneMatch(RetryAfter.class::isInstance);
         }
         if (failure == null) {
             return verdict(self, result, null).delay().compareTo(maxRetryAfter) > 0;
@@ -525,8 +541,17 @@ public final class Classification {
         return switch (repeat) {
             case NEVER -> false;
             case IF_DECLARED_IDEMPOTENT -> isDeclaredIdempotent();
-            case IF_IDEMPOTENT, ALWAYS -> idempotency(method, arguments, null) == Idempotency.IDEMPOTENT;
+            case IF_IDEMPOTENT, ALWAYS ->
+                !needsDeclaration && idempotency(method, arguments, null) == Idempotency.IDEMPOTENT;
         };
+    }
+
+    /**
+     * Returns whether {@code @Resilient} or a pool must not repeat the method, because nothing shows its idempotency.
+     * For the calls that enclose it, it counts as a method without annotations.
+     */
+    boolean needsDeclaration() {
+        return needsDeclaration;
     }
 
     /** Returns whether the method is declared as {@code @Idempotent}. */
@@ -566,10 +591,9 @@ public final class Classification {
             return Idempotency.IDEMPOTENT;
         }
         try {
-            Idempotency ofCall = readsHttp
-                    ? RequestMethods.ofCall(method, Arrays.asList(arguments))
-                    : HttpOutcomes.idempotency(arguments);
-            return ofCall.and(idempotencyShownBy(outcome));
+            Idempotency shown =
+                    RequestMethods.ofCall(method, Arrays.asList(arguments)).and(idempotencyShownBy(outcome));
+            return readsHttp ? shown : shown.and(Idempotency.IDEMPOTENT);
         } catch (RuntimeException broken) {
             reportBroken(broken);
             return Idempotency.NO_REQUEST;

@@ -239,7 +239,7 @@ public final class Gate {
         return buffer == null ? 0 : (long) buffer.position() << Integer.SIZE | buffer.limit();
     }
 
-    /** Returns the offset in an input stream or reader, which the wrapper passes likewise; -1 if it needs none. */
+    /** Returns the offset in an input stream, which the wrapper passes likewise; -1 if it needs none. */
     public static long offset(PolicyChain callChain, @Nullable Object stream) {
         return callChain.keepsPositions() ? Inputs.offsetOf(stream) : -1;
     }

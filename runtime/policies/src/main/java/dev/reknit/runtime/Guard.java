@@ -109,8 +109,8 @@ public final class Guard {
      *
      * @param name identifies the guard in messages, events and configuration, like a method name
      * @param policies in any order; they nest in the standard order
-     * @throws IllegalArgumentException if a policy is unknown or is given twice, or a value is not allowed; the message
-     *     says which
+     * @throws IllegalArgumentException if a policy is unknown or is given twice, a value is not allowed, or
+     *     {@code Resilient} comes without {@link #idempotent}; the message says which
      */
     public static Guard of(String name, PolicySettings<?>... policies) {
         return of(stack().getCallerClass(), name, policies);
@@ -145,8 +145,9 @@ public final class Guard {
      * their calls are guarded.
      *
      * @return a thread-safe proxy that passes each attempt to the client
-     * @throws IllegalArgumentException if the type is not an interface, has no policy, or is in a package that is not
-     *     open to the runtime
+     * @throws IllegalArgumentException if the type is not an interface, has no policy, is in a package that is not
+     *     open to the runtime, or has a {@code Resilient} method that shows no request and is not declared
+     *     {@link Idempotent}
      */
     public static <T> T client(Class<T> type, T client) {
         return GuardedClient.of(type, client);
@@ -167,6 +168,11 @@ public final class Guard {
                 PlanBuilder.link(asynchronous, null, Environment.current(), null);
             }
             GuardNames.add(site.owner(), site.member(), blocking.names());
+            if (PlanBuilder.needsDeclaration(blocking, /* receiverClass= */ null)) {
+                throw new IllegalArgumentException("Resilient may repeat a call that has taken effect; add"
+                        + " Guard.idempotent(true) for reads and other calls that are safe to repeat, or"
+                        + " Guard.idempotent(false) if one of the calls is a write");
+            }
             return new Guard(site, blocking, asynchronous);
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException("Guard " + site + ": " + wrong.getMessage(), wrong);

@@ -104,6 +104,11 @@ public final class GuardedField {
         return configured != null ? configured : SyntheticAnnotation.of(written, DISABLED);
     }
 
+    boolean isVote() {
+        Redundant inForce = effective != null ? effective : field.getAnnotation(Redundant.class);
+        return inForce != null && inForce.strategy() == Strategy.VOTE;
+    }
+
     /** Returns the values of {@link #settings} with their origins. */
     public PolicyView view() {
         Redundant inForce = effective;

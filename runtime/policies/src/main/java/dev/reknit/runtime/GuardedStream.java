@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscription {
     private final Function<T, Flow.Publisher<Object>> asPublisher;
+    private final Consumer<Object> discardHook;
     private final Flow.Subscriber<? super Object> subscriber;
 
     /** The attempts that the policies may still choose. */
@@ -37,8 +39,10 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
     private GuardedStream(
             ReactiveResult<T> adapter,
             Function<T, Flow.Publisher<Object>> asPublisher,
+            Consumer<Object> discardHook,
             Flow.Subscriber<? super Object> subscriber) {
         super(adapter);
+        this.discardHook = discardHook;
         this.asPublisher = asPublisher;
         this.subscriber = subscriber;
     }
@@ -46,8 +50,17 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
     /** Returns a stream that makes the call for each subscription. */
     public static <T> Flow.Publisher<Object> of(
             ReactiveResult<T> adapter, DeferredResult.Call<T> call, Function<T, Flow.Publisher<Object>> asPublisher) {
+        return of(adapter, call, asPublisher, /* discardHook= */ _ -> {});
+    }
+
+    /** Returns such a stream, which passes each element that its subscriber does not get to a hook. */
+    public static <T> Flow.Publisher<Object> of(
+            ReactiveResult<T> adapter,
+            DeferredResult.Call<T> call,
+            Function<T, Flow.Publisher<Object>> asPublisher,
+            Consumer<Object> discardHook) {
         return subscriber -> {
-            GuardedStream<T> stream = new GuardedStream<>(adapter, asPublisher, subscriber);
+            GuardedStream<T> stream = new GuardedStream<>(adapter, asPublisher, discardHook, subscriber);
             subscriber.onSubscribe(stream);
             stream.run(call);
         };
@@ -59,6 +72,11 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
         opened.removeIf(OpenedStream::isDiscarded);
         opened.add(attempt);
         return attempt;
+    }
+
+    @Override
+    protected void discard(Object element) {
+        discardHook.accept(element);
     }
 
     @Override
@@ -87,7 +105,7 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
         OpenedStream attempt = beganWith(first);
         if (attempt == null) { // A policy, such as a fallback handler, has supplied the element.
             attempt = new OpenedStream(_ -> {});
-            attempt.onNext(first);
+            attempt.first = first;
             attempt.onComplete();
         }
         synchronized (this) {
@@ -95,6 +113,9 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
         }
         closeExcept(attempt);
         attempt.drain();
+        if (isCancelled()) { // The cancellation may have missed the choice.
+            attempt.close();
+        }
     }
 
     @Override
@@ -140,6 +161,13 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
     public void cancel() {
         super.cancel();
         closeExcept(null);
+        OpenedStream emitting;
+        synchronized (this) {
+            emitting = chosen;
+        }
+        if (emitting != null) { // The element of a policy is in no opened stream.
+            emitting.close();
+        }
     }
 
     /** The stream of one attempt, and the stage of its first element, which is null if the stream is empty. */
@@ -172,6 +200,7 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
         /** Whether the subscriber has all elements so far, so that further ones need no lock. */
         private volatile boolean isDirect;
 
+        private boolean isClosed;
         private boolean ended;
         private boolean isEndEmitted;
         private @Nullable Throwable failure;
@@ -200,10 +229,21 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
         void close() {
             boolean isChosen;
             boolean hasEnded;
+            List<Object> dropped = new ArrayList<>(0);
             synchronized (GuardedStream.this) {
                 isChosen = chosen == this;
                 hasEnded = ended;
+                isClosed = true;
+                // Until a stream is chosen, its first element belongs to the call.
+                if (isChosen && !isFirstEmitted && first != null) {
+                    isFirstEmitted = true;
+                    dropped.add(first);
+                }
+                while (waiting != null && !waiting.isEmpty()) {
+                    dropped.add(waiting.remove());
+                }
             }
+            dropped.forEach(discardHook);
             if (hasEnded) {
                 onCancel(() -> {});
             }
@@ -238,6 +278,7 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
         @Override
         public void onNext(Object element) {
             if (isStopped()) {
+                discard(element);
                 return;
             }
             if (isDirect) {
@@ -245,17 +286,22 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
                 return;
             }
             boolean isFirst;
+            boolean isDropped;
             synchronized (GuardedStream.this) {
-                isFirst = first == null;
+                isDropped = isClosed;
+                isFirst = first == null && !isDropped;
                 if (isFirst) {
                     first = element;
                     isDraining = true; // The subscriber runs on the source's stack, not on that of the policies.
-                } else {
+                } else if (!isDropped) {
                     waiting = waiting == null ? new ArrayDeque<>() : waiting;
                     waiting.add(element);
                 }
             }
-            if (isFirst) {
+            if (isDropped) {
+                discard(element);
+            } else if (isFirst) {
+                yielded(element);
                 complete(element);
                 emitWaiting();
             } else {

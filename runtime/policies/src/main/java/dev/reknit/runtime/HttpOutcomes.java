@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The classifier that {@code @Resilient} and pools have by default. It passes the responses and exceptions of the
  * {@linkplain HttpTypes HTTP clients} to {@code HttpFailures}, and recognizes no other outcome. A call without HTTP
- * therefore stays idempotent, and does not load the readers of these clients. Thread-safe.
+ * therefore does not load the readers of these clients. Thread-safe.
  */
 final class HttpOutcomes implements Classifier {
     private HttpOutcomes() {}
@@ -23,34 +23,28 @@ final class HttpOutcomes implements Classifier {
     }
 
     /**
-     * Returns the default classifier of a method. If its declaration shows an HTTP request, that is {@code
-     * HttpFailures} itself, which repeats a call only if the HTTP method is known to be idempotent.
+     * Returns the default classifier of a method. If its declaration shows an HTTP request or response, that is {@code
+     * HttpFailures} itself, which finds the idempotency of each call.
      */
     static Classifier of(Guarded method) {
-        boolean showsRequest = showsMethod(method.valueType());
+        return showsMethod(method.valueType()) || showsRequest(method) ? Lazy.FAILURES : new HttpOutcomes();
+    }
+
+    /** Returns whether the parameters or the annotations of a method show the HTTP method of its calls. */
+    static boolean showsRequest(Guarded method) {
         for (Class<?> each : method.method().getParameterTypes()) {
-            showsRequest |= showsMethod(each);
+            if (showsMethod(each)) {
+                return true;
+            }
         }
         boolean hasOnlyOurs = method instanceof GuardedMethod woven
                 && !woven.annotationLookup().mayHaveForeign();
         for (Annotation each : hasOnlyOurs ? new Annotation[0] : method.method().getAnnotations()) {
-            if (!showsRequest && !each.annotationType().getName().startsWith("dev.reknit.")) {
-                showsRequest = RequestMethods.ofAnnotations(method.method()) != Idempotency.NO_REQUEST;
-                break;
+            if (!each.annotationType().getName().startsWith("dev.reknit.")) {
+                return RequestMethods.ofAnnotations(method.method()) != Idempotency.NO_REQUEST;
             }
         }
-        return showsRequest ? Lazy.FAILURES : new HttpOutcomes();
-    }
-
-    /** Returns the idempotency of the requests in parameters whose declared types show none, such as Object. */
-    static Idempotency idempotency(@Nullable Object[] arguments) {
-        Idempotency found = Idempotency.IDEMPOTENT;
-        for (Object each : arguments) {
-            if (each != null && showsMethod(each.getClass())) {
-                found = found.and(HttpMessages.idempotency(each));
-            }
-        }
-        return found;
+        return false;
     }
 
     private static boolean showsMethod(Class<?> type) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.ResultRejectedException;
 import dev.reknit.runtime.internal.AdmittedAttempt;
 import dev.reknit.runtime.internal.CallTimeLimit;
 import dev.reknit.runtime.internal.ContainerTransactions;
@@ -266,17 +267,18 @@ final class LayerChain {
     }
 
     /**
-     * Returns whether a failure must skip the current layer, because that layer would call again (as a retry, failover
+     * Returns whether a failure or a failed result must skip the current layer, because that layer would call again (as a retry, failover
      * or fallback) in the caller's transaction, which contains the rows of the failed attempt. A rejection has written
      * none. The steps of a workflow are exempt.
      */
     private boolean mustPassOn(@Nullable Throwable failure) {
         return belongsToCallersTransaction != null
-                && failure != null
+                && (failure != null || !run.verdict().isAnswer())
                 && !outcomeIsRejection
                 && run.durableAttempts() == null
                 && plan.callsAgain(current)
-                && belongsToCallersTransaction.test(failure);
+                && belongsToCallersTransaction.test(
+                        failure != null ? failure : new ResultRejectedException("The result counts as failed", null));
     }
 
     /** Passes the outcome to one layer, and returns its decision as {@link Layer#after} defines it. */

@@ -1,5 +1,8 @@
 package dev.reknit.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +24,17 @@ public abstract class LazyCall<T>
     private volatile @Nullable CompletableFuture<?> call;
     private volatile boolean cancelled;
 
+    /** The first value that an attempt has yielded and the subscriber has not received; null for none. */
+    @GuardedBy("this")
+    private @Nullable Object undelivered;
+
+    /** Further such values; null until there is one. */
+    @GuardedBy("this")
+    private @Nullable List<Object> moreUndelivered;
+
+    @GuardedBy("this")
+    private boolean hasEnded;
+
     protected LazyCall(ReactiveResult<T> adapter) {
         this.adapter = adapter;
     }
@@ -30,6 +44,63 @@ public abstract class LazyCall<T>
 
     /** Receives the failure of the call, unless the subscriber has cancelled. */
     protected abstract void failed(Throwable failure);
+
+    /** Receives a value that neither the subscriber nor a fallback gets, so that its library can release it. */
+    protected void discard(Object value) {}
+
+    /** Records the value of an attempt, which is {@linkplain #discard discarded} unless the call ends with it. */
+    public final void yielded(Object value) {
+        synchronized (this) {
+            if (!hasEnded) {
+                if (undelivered == null || undelivered == value) {
+                    undelivered = value;
+                } else {
+                    moreUndelivered = moreUndelivered == null ? new ArrayList<>() : moreUndelivered;
+                    moreUndelivered.removeIf(each -> each == value);
+                    moreUndelivered.add(value);
+                }
+                return;
+            }
+        }
+        discard(value);
+    }
+
+    /** Leaves the values that a failure carries to its receiver. */
+    final synchronized void handOver(Throwable failure) {
+        OpenResults.carriedBy(failure).forEach(this::delivered);
+    }
+
+    @GuardedBy("this")
+    private void delivered(@Nullable Object value) {
+        undelivered = undelivered == value ? null : undelivered;
+        if (moreUndelivered != null) {
+            moreUndelivered.removeIf(each -> each == value);
+        }
+    }
+
+    /** Discards all values but the call's own. Returns false if the call has ended before. */
+    private boolean end(@Nullable Object value) {
+        Object first;
+        List<Object> more;
+        synchronized (this) {
+            if (hasEnded) {
+                return false;
+            }
+            hasEnded = true;
+            delivered(value);
+            first = undelivered;
+            more = moreUndelivered;
+            undelivered = null;
+            moreUndelivered = null;
+        }
+        if (first != null) {
+            discard(first);
+        }
+        if (more != null) {
+            more.forEach(this::discard);
+        }
+        return true;
+    }
 
     /** Returns the work that continues after a value, as {@link DeferredResult.Call#make(Function, Function)} says. */
     protected @Nullable CompletableFuture<?> rest(Object value) {
@@ -96,6 +167,12 @@ public abstract class LazyCall<T>
         if (cancelled) {
             return;
         }
+        if (failure != null) {
+            handOver(failure);
+        }
+        if (!end(value)) {
+            return;
+        }
         if (failure == null) {
             succeeded(value);
         } else {
@@ -110,6 +187,7 @@ public abstract class LazyCall<T>
         if (stage != null && !stage.isDone()) {
             stage.cancel(true);
         }
+        boolean _ = end(/* value= */ null);
     }
 
     protected final boolean isCancelled() {

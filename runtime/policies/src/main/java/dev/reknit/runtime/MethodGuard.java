@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Redundant;
+import dev.reknit.Retry;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -55,6 +57,9 @@ public final class MethodGuard {
          */
         @Nullable
         Object[] arguments();
+
+        /** Called before a fallback supplies the result of the call. */
+        default void fallsBack() {}
     }
 
     /**
@@ -64,12 +69,18 @@ public final class MethodGuard {
      *     for methods that annotations name
      * @param name the method's name
      * @param type its parameters and its result
+     * @throws IllegalArgumentException if the method lacks the declaration of its idempotency that a build asks for
      */
     public static MethodGuard of(MethodHandles.Lookup lookup, String name, MethodType type) {
         Class<?> result = type.returnType();
-        if (Services.adapterArtifact(result.getName()) != null) {
-            // Throws now, and not at the first call, if the adapter is missing.
-            var _ = GuardedMethod.find(lookup, name, type.toMethodDescriptorString());
+        // Throws now, and not at the first call, if the adapter of the result is missing.
+        GuardedMethod method = GuardedMethod.find(lookup, name, type.toMethodDescriptorString());
+        // The annotation of a class also covers its getters, which need no declaration.
+        boolean isOperation = method.method().getDeclaringClass().isInterface() || method.isOfMethod(Retry.class);
+        if (isOperation && PlanBuilder.needsDeclaration(method, /* receiverClass= */ null)) {
+            throw new IllegalArgumentException(method.site() + ": @Resilient may repeat a call that has taken effect;"
+                    + " add @Idempotent for a read or another call that is safe to repeat, or @Idempotent(false) for a"
+                    + " write");
         }
         boolean returnsStage =
                 result == CompletionStage.class || result == CompletableFuture.class || result == Future.class;
@@ -128,6 +139,20 @@ public final class MethodGuard {
     /** Returns a policy as it is currently configured for calls on an object; null if it is absent or disabled. */
     public <A extends Annotation> @Nullable A configured(Class<A> policy, Object self) {
         return policy.cast(gate.chain(self).plan().annotation(policy.getSimpleName()));
+    }
+
+    /** Returns whether a result counts as failed, and a policy may replace it. */
+    public boolean mayReplace(@Nullable Object self, @Nullable Object result) throws Throwable {
+        PolicyChain chain = gate.chain(self);
+        Plan plan = chain.plan();
+        if ((plan.callsAgain() || plan.mayRepeat()) && !plan.classification().isSuccess(self, result)) {
+            return true;
+        }
+        return plan.annotation("Redundant") instanceof Redundant redundant
+                && !redundant.accept().isEmpty()
+                && !chain.method()
+                        .resultTest("Redundant.accept", redundant.accept())
+                        .test(self, result);
     }
 
     /**

@@ -105,6 +105,21 @@ final class PlanBuilder {
         return false;
     }
 
+    /** Returns whether {@link Resilient} may repeat a method that no build has checked, but lacks its idempotency. */
+    static boolean needsDeclaration(Guarded method, @Nullable Class<?> receiverClass) {
+        if (!isResilient(method) || method.annotation(Idempotent.class) != null || HttpOutcomes.showsRequest(method)) {
+            return false;
+        }
+        Environment environment = Environment.current();
+        Overrides settings = environment
+                .configuration()
+                .overrides(method.configuredAs(receiverClass), method.method(), method.bean(receiverClass));
+        Plan trial = link(method, receiverClass, environment, settings);
+        return trial.classification().needsDeclaration()
+                && (trial.has("Hedge")
+                        || (trial.annotation("Retry") instanceof Retry retry && retry.maxRetries() != 0));
+    }
+
     /** Returns whether {@link Configured} may select a named configuration, which has to be checked even if empty. */
     static boolean mayNameConfiguration(Guarded method, Class<?> bean) {
         boolean mentioned = method.mentions("Configured");

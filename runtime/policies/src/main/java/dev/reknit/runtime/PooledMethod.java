@@ -91,6 +91,11 @@ public final class PooledMethod implements Guarded {
         this.faults = environment.faultsFor(this, field.type());
     }
 
+    /** Returns whether the pool sends each call to all members, which declares that this is safe. */
+    boolean isVote() {
+        return field.isVote();
+    }
+
     /** Returns whether a test injects faults into the attempts of this method. */
     public boolean hasFaults() {
         return faults != null;

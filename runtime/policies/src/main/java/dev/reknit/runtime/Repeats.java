@@ -214,7 +214,8 @@ final class Repeats {
         boolean isCleared = callee != null && outcome instanceof Throwable failure && clearMember(callee, failure);
         Objection objection = hasConflict(outcome)
                 ? new Objection(CONFLICT, AVOID_CONFLICT)
-                : ownObjection(isCleared ? Repeat.ALWAYS : condition, callee, outcome);
+                : ownObjection(
+                        isCleared ? Repeat.ALWAYS : condition, callee, outcome, classification.needsDeclaration());
         if (objection == null) {
             objection = innerObjection();
         }
@@ -259,8 +260,13 @@ final class Repeats {
         return outcome == null ? "none" : "the result " + classification.describeFailed(outcome);
     }
 
-    /** Checks the first condition, which concerns this call itself; returns null if it holds. */
-    private @Nullable Objection ownObjection(Repeat condition, @Nullable Object callee, @Nullable Object outcome) {
+    /**
+     * Checks the first condition, which concerns this call itself; returns null if it holds.
+     *
+     * @param isUnknown whether the call counts as not idempotent, whatever its outcome shows
+     */
+    private @Nullable Objection ownObjection(
+            Repeat condition, @Nullable Object callee, @Nullable Object outcome, boolean isUnknown) {
         // Without classification settings, a call may be repeated unless the condition demands a declaration.
         boolean byDefault = classification == Classification.DEFAULT && condition != Repeat.IF_DECLARED_IDEMPOTENT;
         if ((byDefault || classification.isDeclaredIdempotent()) && !isNonIdempotentMember(callee)) {
@@ -269,7 +275,7 @@ final class Repeats {
         if (condition == Repeat.ALWAYS && run.wasNotStarted()) {
             return null;
         }
-        Idempotency idempotency = idempotency(callee, outcome);
+        Idempotency idempotency = isUnknown ? Idempotency.NO_REQUEST : idempotency(callee, outcome);
         if (idempotency == Idempotency.IDEMPOTENT && condition != Repeat.IF_DECLARED_IDEMPOTENT) {
             return null;
         }
@@ -279,7 +285,7 @@ final class Repeats {
         String reason = switch (idempotency) {
             case NOT_IDEMPOTENT -> "the call is not idempotent";
             case IDEMPOTENT -> "the outcome shows a request that may not be idempotent";
-            case NO_REQUEST -> "the HTTP method is not visible";
+            case NO_REQUEST -> isUnknown ? "its idempotency is not declared" : "the HTTP method is not visible";
         };
         return new Objection(reason, DECLARE_IDEMPOTENT);
     }
@@ -357,6 +363,11 @@ final class Repeats {
                 && pooled.isNonIdempotentIn(callee.getClass());
     }
 
+    /** Returns whether the latest attempt, or a call within it, is known not to be idempotent. */
+    boolean hasEffect() {
+        return idempotency(/* callee= */ null, run.value()) == Idempotency.NOT_IDEMPOTENT || innerObjection() != null;
+    }
+
     // ---- the end of the call
 
     /**
@@ -413,6 +424,7 @@ final class Repeats {
                 || (condition == Repeat.ALWAYS && run.hasUsedFallback() && !run.wasNotStarted())) {
             condition = Repeat.IF_IDEMPOTENT;
         }
-        return ownObjection(condition, latestCallee, failure != null ? failure : run.value()) == null;
+        return ownObjection(condition, latestCallee, failure != null ? failure : run.value(), /* isUnknown= */ false)
+                == null;
     }
 }

@@ -6,6 +6,7 @@ import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.input.Inputs;
+import dev.reknit.runtime.internal.ContainerTransactions;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.IntegratedCall;
@@ -265,9 +266,12 @@ public final class Run {
         return notStarted;
     }
 
-    /** Records in the metrics that a fallback is used. */
+    /** Records that a fallback is used, for the metrics and for the caches around the call. */
     public void fallback() {
         usedFallback = true;
+        if (attempts.body() instanceof MethodGuard.Call call) {
+            call.fallsBack();
+        }
     }
 
     boolean hasUsedFallback() {
@@ -282,6 +286,23 @@ public final class Run {
      */
     public boolean permits(Repeat condition) {
         return repeats.permits(condition, /* callee= */ null, /* instance= */ "", failure != null ? failure : value);
+    }
+
+    /** Returns whether the latest attempt, or a call within it, is known not to be idempotent. */
+    @Internal
+    public boolean isNonIdempotent() {
+        return repeats.hasEffect();
+    }
+
+    /** Returns whether a container commits a transaction for each attempt that returns. */
+    @Internal
+    public boolean commitsEachAttempt() {
+        for (ContainerTransactions each : ContainerTransactions.OPEN) {
+            if (each.commitsEachAttempt(self, method().method(), attempts.body(), durableAttempts != null)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -462,6 +483,9 @@ public final class Run {
         OpenResults results = closeableResults;
         if (results != null) {
             results.handOver(received);
+        }
+        if (stages != null) {
+            stages.handOver(received);
         }
     }
 

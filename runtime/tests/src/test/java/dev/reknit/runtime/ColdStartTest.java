@@ -170,7 +170,7 @@ class ColdStartTest {
                 throws IOException {
             new Begin();
             Guard guard = resilient
-                    ? Guard.of("work", Guard.policy(Resilient.class))
+                    ? Guard.of("work", Guard.policy(Resilient.class), Guard.idempotent(true))
                     : Guard.of("work", Guard.policy(Retry.class).with(jitter, 0), Guard.policy(CircuitBreaker.class));
             guard.call(body);
             new End();

@@ -72,6 +72,7 @@ class PendingCallTest {
     // ---- which calls need no run
 
     @Resilient
+    @Idempotent
     CompletableFuture<String> preset() {
         return send();
     }
@@ -133,6 +134,11 @@ class PendingCallTest {
         @Override
         public Predicate<Throwable> joinedBy(Object self, Method method, Object call) {
             return Thread.currentThread() == owner ? failure -> true : null;
+        }
+
+        @Override
+        public boolean commitsEachAttempt(Object self, Method method, Object call, boolean isStep) {
+            return false;
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.BreakerScope;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
@@ -22,6 +23,7 @@ class SecretsInEventsTest {
     private final List<Api> servers = List.of(new Down(), new Down());
 
     @Redundant(from = "servers", ejectAfter = 1)
+    @Idempotent
     private Api pool;
 
     interface Api {

@@ -56,6 +56,7 @@ class WovenPoliciesTest {
 
         @Resilient(timeout = 5_000, name = "shared")
         @Bulkhead
+        @Idempotent
         void preset() {}
     }
 

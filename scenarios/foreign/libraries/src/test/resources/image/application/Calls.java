@@ -25,6 +25,7 @@ public class Calls {
     private final List<Callable<String>> members = List.of(() -> succeedAt(9), () -> "second");
 
     @Redundant(from = "members")
+    @Idempotent
     private Callable<String> pool;
 
     public Object run(String name) throws Exception {

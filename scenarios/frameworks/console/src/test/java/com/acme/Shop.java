@@ -3,6 +3,7 @@ package com.acme;
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
@@ -37,6 +38,7 @@ public class Shop {
             strategy = Strategy.ROUND_ROBIN,
             ejectionTime = 3_600_000,
             maxEjectionTime = 3_600_000)
+    @Idempotent
     private Stock stock;
 
     interface Stock {

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -28,7 +29,7 @@ public final class NestTraversal {
     private final AnnotationUse annotationUse;
     private final CodeUses code;
     private final Queue<Use> pending = new ArrayDeque<>();
-    private final Set<Use> seen = new HashSet<>();
+    private final Set<Use> seen = new LinkedHashSet<>();
     private final Map<String, WeaveCode> warnings = new LinkedHashMap<>();
 
     private final PlatformCalls platform;
@@ -64,12 +65,18 @@ public final class NestTraversal {
      * class.
      */
     public static Map<String, Set<String>> methods(AnnotationUse annotationUse) {
+        Map<String, Set<String>> methods = new HashMap<>();
+        reached(annotationUse)
+                .forEach(each -> methods.computeIfAbsent(each.owner(), _ -> new HashSet<>())
+                        .add(each.member()));
+        return methods;
+    }
+
+    /** Returns the subject's method, followed by those that it calls within its class and nest. */
+    static Set<Use> reached(AnnotationUse annotationUse) {
         NestTraversal of = new NestTraversal(annotationUse, IGNORE_CALLS, field -> {});
         of.walk();
-        Map<String, Set<String>> methods = new HashMap<>();
-        of.seen.forEach(each ->
-                methods.computeIfAbsent(each.owner(), _ -> new HashSet<>()).add(each.member()));
-        return methods;
+        return of.seen;
     }
 
     /** Warns of the other durable objects that the subject's journaled method uses. */

@@ -1,5 +1,7 @@
 package dev.reknit.weaver.model;
 
+import dev.reknit.runtime.internal.SourceProbe;
+import dev.reknit.runtime.state.fields.EphemeralSetting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,6 +48,7 @@ public final class ClassIndex {
     private final ComposedAnnotations composedAnnotations = new ComposedAnnotations(this);
     private final EphemeralTypes ephemerals;
     private final NamedConstants constants;
+    private volatile @Nullable Set<String> inPlace;
 
     /** Null unless this index serves the weaving of a library. */
     private final @Nullable Library library;
@@ -127,6 +130,16 @@ public final class ClassIndex {
     /** Returns the declarations of the constants that are saved by name. */
     public NamedConstants constants() {
         return constants;
+    }
+
+    /** Returns whether the application declares that a method, named with its class, runs a function in place. */
+    public boolean runsInPlace(String method) {
+        Set<String> declared = inPlace;
+        if (declared == null) {
+            declared = EphemeralSetting.names(files.resources(SourceProbe.FILE), SourceProbe.IN_PLACE);
+            inPlace = declared;
+        }
+        return declared.contains(method);
     }
 
     /** Returns an index of the same classes, in which those of a library are the only ones that may be woven. */

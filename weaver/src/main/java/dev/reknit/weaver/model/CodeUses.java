@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Reads each class once. Not thread-safe.
  */
 public final class CodeUses {
-    /** The prefix of the key for the handles of a method. No method's name contains it. */
-    private static final String HANDLES = ";";
-
     private final ClassIndex index;
     private final Map<String, Map<String, Set<Use>>> classes = new HashMap<>();
 
@@ -62,11 +59,6 @@ public final class CodeUses {
         return methods.getOrDefault(method.member(), Set.of());
     }
 
-    /** Returns the targets of the lambdas and method references in a method, which {@link #of} includes. */
-    public Set<Use> handlesOf(Use method) {
-        return of(new Use(/* isField= */ false, method.owner(), HANDLES.concat(method.name()), method.descriptor()));
-    }
-
     private Map<String, Set<Use>> uses(String type) {
         Map<String, Set<Use>> methods = new HashMap<>();
         // Not a lambda, because the agent runs this code for every class that has a retry.
@@ -74,10 +66,8 @@ public final class CodeUses {
             @Override
             public MethodVisitor apply(String member) {
                 Set<Use> uses = new LinkedHashSet<>();
-                Set<Use> handles = new LinkedHashSet<>();
                 methods.put(member, uses);
-                methods.put(HANDLES.concat(member), handles);
-                return new Uses(uses, handles);
+                return new Uses(uses);
             }
         });
         return methods;
@@ -108,12 +98,10 @@ public final class CodeUses {
 
     private static final class Uses extends MethodVisitor {
         private final Set<Use> uses;
-        private final Set<Use> handles;
 
-        Uses(Set<Use> uses, Set<Use> handles) {
+        Uses(Set<Use> uses) {
             super(OpenedClassReader.ASM_API);
             this.uses = uses;
-            this.handles = handles;
         }
 
         @Override
@@ -131,9 +119,7 @@ public final class CodeUses {
             for (Object each : arguments) {
                 if (each instanceof Handle handle) {
                     boolean isField = handle.getTag() <= Opcodes.H_PUTSTATIC;
-                    Use target = new Use(isField, handle.getOwner(), handle.getName(), handle.getDesc());
-                    uses.add(target);
-                    handles.add(target);
+                    uses.add(new Use(isField, handle.getOwner(), handle.getName(), handle.getDesc()));
                 }
             }
         }

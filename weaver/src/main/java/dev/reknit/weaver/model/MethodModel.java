@@ -70,6 +70,11 @@ public record MethodModel(
         return (access & flags) == flags;
     }
 
+    /** Returns whether at least one of the given access flags is set. */
+    public boolean hasAny(int flags) {
+        return (access & flags) != 0;
+    }
+
     /** Returns a copy with a different descriptor. */
     public MethodModel with(String otherDescriptor) {
         return with(otherDescriptor, signature);

@@ -14,9 +14,7 @@ import java.util.Set;
 final class Verdict {
     /** The warnings that never fail a build, not even a strict one, because no warning can be suppressed. */
     private static final Set<WeaveCode> ADVICE = EnumSet.of(
-            WeaveCode.FAILED_RESULT_COMMITTED,
             WeaveCode.RETRY_WITHOUT_ROLLBACK,
-            WeaveCode.WRITE_NOT_COVERED,
             WeaveCode.NESTED_CALL_NOT_ATOMIC,
             WeaveCode.STATE_WRITTEN_CONCURRENTLY,
             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,

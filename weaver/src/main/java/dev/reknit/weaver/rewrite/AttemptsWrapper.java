@@ -18,7 +18,7 @@ import net.bytebuddy.jar.asm.Type;
  * numbered <i>slot</i> in the policy chain, and gives each call a <i>ticket</i> of type long. The
  * generated code enters the admissions, calls the next tier ({@code inner}), and leaves them. Only a call that cannot
  * end on this path gets a {@code Run}, which decides on further attempts. The position of each buffer among the
- * arguments is kept in a long too, and that of each input stream or reader in two. They are passed after the tickets.
+ * arguments is kept in a long too, and that of each input stream in two. They are passed after the tickets.
  */
 final class AttemptsWrapper {
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
@@ -34,8 +34,6 @@ final class AttemptsWrapper {
 
     /** Matches {@link java.nio.Buffer} and its subclasses, of which no other package can declare any. */
     private static final Pattern BUFFER = Pattern.compile("Ljava/nio/\\w*Buffer;");
-
-    private static final Pattern STREAM = Pattern.compile("Ljava/io/(InputStream|Reader);");
 
     private final Emitter emit;
     private final MethodVisitor code;
@@ -86,7 +84,7 @@ final class AttemptsWrapper {
         for (int i = 0; i < parameters.length && !isSlotOptional; i++) {
             if (BUFFER.matcher(parameters[i].getDescriptor()).matches()) {
                 keep(i, "position");
-            } else if (STREAM.matcher(parameters[i].getDescriptor()).matches()) {
+            } else if (parameters[i].getDescriptor().equals("Ljava/io/InputStream;")) {
                 keep(i, "offset");
                 keep(i, "size");
             }

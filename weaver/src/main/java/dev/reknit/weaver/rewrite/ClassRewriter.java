@@ -1,6 +1,7 @@
 package dev.reknit.weaver.rewrite;
 
 import dev.reknit.runtime.WeavingFormat;
+import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.weaver.check.replay.JournalChoice;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
@@ -369,6 +370,13 @@ public final class ClassRewriter extends ClassVisitor {
                     Marks.PREFIX + "handled$" + each.getKey(),
                     "Ljava/lang/String;",
                     String.join(";", each.getValue()));
+        }
+        if (!plan.refused().isEmpty()) {
+            addField(
+                    access,
+                    MissingWeaving.REFUSAL,
+                    "Ljava/lang/String;",
+                    RefusedCode.shortened(plan.refused().getFirst().why()));
         }
         if (durable != null) {
             String allowlist = durable.member();

@@ -19,10 +19,15 @@ public final class RefusedCode extends MethodVisitor {
         this.why = why;
     }
 
+    /** Returns as much of a message as a constant can hold. */
+    static String shortened(String why) {
+        return why.substring(0, Math.min(why.length(), LIMIT));
+    }
+
     @Override
     public void visitCode() {
         super.visitCode();
-        super.visitLdcInsn(why.substring(0, Math.min(why.length(), LIMIT)));
+        super.visitLdcInsn(shortened(why));
         super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.DURABLE_GATE, "refuse", "(Ljava/lang/String;)V", false);
     }
 

@@ -69,19 +69,19 @@ final class Origins {
         return found == null ? null : applied(guard, found, /* isOnMethod= */ false);
     }
 
-    /** Returns a call policy that the class itself has, directly or by a composed annotation; null if it has none. */
-    @Nullable
-    Applied findOwnCallPolicy() {
+    /** Returns the call policies that the class itself has, directly or by a composed annotation. */
+    List<Applied> findOwnCallPolicies() {
+        List<Applied> own = new ArrayList<>();
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
             // On a class, @Redundant declares replicas.
             boolean isCallPolicy =
                     guard.tier() == PolicyAnnotation.Tier.ATTEMPTS && guard != PolicyAnnotation.REDUNDANT;
             Declarations.Found found = isCallPolicy ? declarations.onClass(guard.descriptor()) : null;
             if (found != null && found.owner() == type) {
-                return applied(guard, found, /* isOnMethod= */ false);
+                own.add(applied(guard, found, /* isOnMethod= */ false));
             }
         }
-        return null;
+        return own;
     }
 
     /** Returns the call policies that a lambda gets from its functional interface. It has no state to checkpoint. */

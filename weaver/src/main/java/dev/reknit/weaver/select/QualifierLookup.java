@@ -36,6 +36,14 @@ final class QualifierLookup {
      */
     record Qualifiers(
             @Nullable AnnotationModel idempotent, @Nullable AnnotationModel classify, boolean isConfigured) {
+        /** Returns the idempotency that a field itself declares. */
+        static Qualifiers of(FieldModel pool) {
+            return new Qualifiers(
+                    pool.annotation(PolicyAnnotation.IDEMPOTENT.descriptor()).orElse(null),
+                    /* classify= */ null,
+                    /* isConfigured= */ false);
+        }
+
         boolean isDeclared() {
             return idempotent != null || isConfigured;
         }
@@ -108,7 +116,7 @@ final class QualifierLookup {
                 ClassModel found = each instanceof Type named
                         ? index.find(named.getInternalName()).orElse(null)
                         : null;
-                for (ClassModel declaring : found == null ? List.<ClassModel>of() : withSupertypes(found)) {
+                for (ClassModel declaring : found == null ? List.<ClassModel>of() : withSupertypes(found, index)) {
                     if (!declaring.name().equals("dev/reknit/Classifier")
                             && declaring.method("isIdempotent", IS_IDEMPOTENT).isPresent()) {
                         return true;
@@ -161,7 +169,7 @@ final class QualifierLookup {
     }
 
     /** Returns a type and its supertypes, without the supertypes from the platform, which have no annotations. */
-    List<ClassModel> withSupertypes(ClassModel of) {
+    static List<ClassModel> withSupertypes(ClassModel of, ClassIndex index) {
         List<ClassModel> all = new ArrayList<>(List.of(of));
         Set<String> seen = new HashSet<>(Set.of(of.name()));
         for (int i = 0; i < all.size(); i++) {

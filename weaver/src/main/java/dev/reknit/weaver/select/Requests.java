@@ -3,9 +3,6 @@ package dev.reknit.weaver.select;
 import dev.reknit.runtime.client.HttpMessages;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.client.RequestMethods;
-import dev.reknit.weaver.check.DeferredWork;
-import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -28,18 +25,6 @@ final class Requests {
             }
         }
         return false;
-    }
-
-    /** Returns whether the result is a response that shows its HTTP method. A failure has no such response. */
-    static boolean returnsResponse(MethodModel method, ClassIndex index) {
-        TypeUse result = Signatures.sourceResult(method);
-        if (!method.isSuspend()
-                && (method.isAsynchronous() || DeferredWork.isGuarded(method, index))
-                && result instanceof TypeUse.Named stage
-                && stage.arguments().size() == 1) {
-            result = stage.arguments().get(0);
-        }
-        return result instanceof TypeUse.Named named && showsMethod(named.name(), index);
     }
 
     private static boolean showsMethod(String type, ClassIndex index) {

@@ -30,9 +30,8 @@ import dev.reknit.weaver.model.MethodModel;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
@@ -98,13 +97,7 @@ public final class Selection {
      */
     private @Nullable JournalChoice journal;
 
-    private Selection(
-            ClassModel type,
-            ClassIndex index,
-            Rules.ForClass rules,
-            Configured configured,
-            boolean hints,
-            Function<String, Set<String>> subtypes) {
+    private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
         this.hints = hints;
         this.type = type;
         this.index = index;
@@ -112,7 +105,7 @@ public final class Selection {
         this.origins = new Origins(type, index);
         this.lookup = new PolicyLookup(type, index, rules, origins, recorded);
         this.unapplied = new UnappliedAnnotations(type, index, origins);
-        this.undeclared = new UndeclaredIdempotency(type, index, configured, subtypes);
+        this.undeclared = new UndeclaredIdempotency(type, index, configured);
         String failure = rules.failure();
         if (failure != null) {
             problems.add(new Problem(Problem.Severity.ERROR, type.binaryName(), "", "", null, null, failure));
@@ -123,16 +116,10 @@ public final class Selection {
      * Plans the weaving of a class, and validates its configuration.
      *
      * @param hints whether to search for {@linkplain Problems#wantsHints hints}
-     * @param subtypes returns the known direct subtypes of a type
      */
     public static ClassPlan select(
-            ClassModel type,
-            ClassIndex index,
-            Rules.ForClass rules,
-            Configured configured,
-            boolean hints,
-            Function<String, Set<String>> subtypes) {
-        Selection selection = new Selection(type, index, rules, configured, hints, subtypes);
+            ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
+        Selection selection = new Selection(type, index, rules, configured, hints);
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
             selection.problems.addAll(selection.unapplied.ofGeneratedClass());
         } else {
@@ -140,21 +127,40 @@ public final class Selection {
             selection.selectReplicas();
             selection.selectMembers();
             selection.selectLambdas();
-            selection.checkWholePlan(configured);
+            selection.checkWholePlan();
         }
         selection.problems.addAll(configured.check(selection.plan(), index));
         return selection.plan();
     }
 
-    private void checkWholePlan(Configured configured) {
-        problems.addAll(UncoveredMethods.problems(type, index, origins));
-        problems.addAll(StateGaps.warnings(plan(), index));
-        problems.addAll(NonIdempotentCallees.warnings(plan(), index, configured));
+    private void checkWholePlan() {
+        checkInheritedMethods();
+        checkStateGaps();
         problems.addAll(UnprefixedAttributes.warnings(plan(), index));
         problems.addAll(InterfaceMethods.warnings(type, index));
         if (hints) {
             problems.addAll(NestedRetries.warnings(type, methods, index));
             problems.addAll(SharedPolicies.warnings(type, methods, index));
+        }
+    }
+
+    /** A method that the class lacks cannot be made to throw, so the constructors are refused in its place. */
+    private void checkInheritedMethods() {
+        UncoveredMethods uncovered = UncoveredMethods.of(type, index, origins);
+        problems.addAll(uncovered.errors());
+        for (MethodModel each : uncovered.hasInherited() ? type.methods() : List.<MethodModel>of()) {
+            if (each.name().equals("<init>")) {
+                refused.add(ClassPlan.RefusedMethod.withoutPolicies(type, each, reasonForRefusal(uncovered.errors())));
+            }
+        }
+    }
+
+    private void checkStateGaps() {
+        for (Map.Entry<MethodPlan, List<Problem>> each : StateGaps.of(plan(), index)) {
+            problems.addAll(each.getValue());
+            if (!errorLines(each.getValue()).isEmpty() && methods.remove(each.getKey())) {
+                refuse(each.getKey().method(), each.getKey().applied(), each.getValue());
+            }
         }
     }
 

@@ -1,16 +1,13 @@
 package dev.reknit.weaver.select;
 
-import dev.reknit.runtime.client.HttpMessages;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.DeferredWork;
-import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Hierarchy.Located;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.Signatures;
-import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
+import dev.reknit.weaver.check.policy.Transactions;
 import dev.reknit.weaver.check.state.AtomicCheck;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -19,11 +16,12 @@ import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * Warns of the methods for which a state annotation cannot ensure that a call which returns has applied its changes
+ * Finds the methods for which a state annotation cannot ensure that a call which returns has applied its changes
  * once, and that a call which fails has applied none. An instance checks one state annotation of one method, for
  * deferred work, for results that count as failed, for retries without a rollback, and for writes by the fallback or by
  * the alternates of {@code @Redundant}. The state annotations are {@code @Checkpointed}, {@code @Journaled} and
@@ -49,8 +47,9 @@ final class StateGaps {
         this.writes = writes;
     }
 
-    static List<Problem> warnings(ClassPlan classPlan, ClassIndex index) {
-        List<Problem> found = new ArrayList<>();
+    /** Returns the problems of each state annotation, with its method. */
+    static List<Map.Entry<MethodPlan, List<Problem>>> of(ClassPlan classPlan, ClassIndex index) {
+        List<Map.Entry<MethodPlan, List<Problem>>> found = new ArrayList<>();
         StateWrites writes = null;
         ConcurrentWrites concurrent = null;
         for (MethodPlan method : classPlan.methods()) {
@@ -58,7 +57,8 @@ final class StateGaps {
                 if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
                     writes = writes == null ? new StateWrites(index) : writes;
                     concurrent = concurrent == null ? new ConcurrentWrites(classPlan, index, writes) : concurrent;
-                    found.addAll(new StateGaps(classPlan, method, each, index, writes).find(concurrent));
+                    found.add(
+                            Map.entry(method, new StateGaps(classPlan, method, each, index, writes).find(concurrent)));
                 }
             }
         }
@@ -76,6 +76,12 @@ final class StateGaps {
         if (statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
                 || !statePolicy.values().flag("readOnly")) {
             concurrent.check(methodPlan, annotationUse, problems);
+            if (!isJournaledOrAtomic && classPlan.durable() == null && Transactions.writes(annotationUse)) {
+                problems.error(
+                        annotationUse,
+                        "keeps its changes if the commit of its transaction fails; write @Atomic in its place, with the"
+                                + " dependency reknit-jdbc, or move it to a caller outside the transaction");
+            }
         }
         Applied fallback = methodPlan.applied(PolicyAnnotation.FALLBACK);
         if (fallback != null && classPlan.durable() != null && isJournaledOrAtomic) {
@@ -91,15 +97,18 @@ final class StateGaps {
     }
 
     private void checkDeferredWork() {
-        if (DeferredWork.returnsTask(methodPlan.method(), annotationUse.index()) && changesState()) {
-            problems.warning(
-                    WeaveCode.METHOD_DEFERS_WORK,
-                    annotationUse,
-                    "covers only the call itself: it returns "
-                            + methodPlan.method().result().getClassName()
-                            + ", whose failure rolls nothing back, and whose later changes are not part of the call;"
-                            + " make the changes in an annotated method that returns when they are done, and call"
-                            + " that one when the value has arrived");
+        if (!DeferredWork.returnsTask(methodPlan.method(), annotationUse.index()) || !changesState()) {
+            return;
+        }
+        String message = "covers only the call itself: it returns "
+                + methodPlan.method().result().getClassName()
+                + ", whose failure rolls nothing back, and whose later changes are not part of the call; make the"
+                + " changes in an annotated method that returns when they are done, and call that one when the value"
+                + " has arrived";
+        if (methodPlan.repeatingPolicy() != null || methodPlan.applied(PolicyAnnotation.FALLBACK) != null) {
+            problems.error(annotationUse, message);
+        } else {
+            problems.warning(WeaveCode.METHOD_DEFERS_WORK, annotationUse, message);
         }
     }
 
@@ -143,26 +152,34 @@ final class StateGaps {
                         .noneMatch(each -> types.is(failure, each.getInternalName()));
     }
 
-    /** Warns if {@code rollBackFailedResult} is missing where it matters, or is set where it has no effect. */
+    /** Checks that {@code rollBackFailedResult} says what happens to a failed result. */
     private void checkFailedResult() {
-        // An annotation on the class is never reported as useless, because it may matter for other methods.
-        if (!statePolicy.values().isWritten(ROLL_BACK_FAILED_RESULT)) {
-            if (fallsBackWithoutRepeating() && mayFailResult() && changesState()) {
+        boolean rollsBack = statePolicy.values().flag(ROLL_BACK_FAILED_RESULT);
+        if (!methodPlan.classifiesResults()) {
+            // An annotation on the class is never reported as useless, because it may matter for other methods.
+            if (rollsBack && statePolicy.source() != Applied.Source.CLASS) {
                 problems.warning(
-                        WeaveCode.FAILED_RESULT_COMMITTED,
                         annotationUse,
-                        "keeps the changes of a result that @Classify counts as failed, although @Fallback replaces"
-                                + " that result; set " + ROLL_BACK_FAILED_RESULT
-                                + " = true, or false if the changes must stay");
+                        ROLL_BACK_FAILED_RESULT,
+                        true,
+                        "has no effect unless a policy has a result to @Classify; remove it");
             }
-        } else if (statePolicy.source() != Applied.Source.CLASS
-                && statePolicy.values().flag(ROLL_BACK_FAILED_RESULT)
-                && !methodPlan.classifiesResults()) {
-            problems.warning(
-                    annotationUse,
-                    ROLL_BACK_FAILED_RESULT,
-                    true,
-                    "has no effect unless a policy has a result to @Classify; remove it");
+        } else if (!rollsBack && fallsBackWithoutRepeating() && changesState()) {
+            if (statePolicy.values().isWritten(ROLL_BACK_FAILED_RESULT)) {
+                problems.error(
+                        annotationUse,
+                        ROLL_BACK_FAILED_RESULT,
+                        false,
+                        null,
+                        "cannot keep the changes of a result that @Fallback replaces; remove it, or move @Fallback and"
+                                + " @Classify to a caller if the changes must stay");
+            } else if (isReplicated()) {
+                // The members of a cluster execute the calls of its log again, by the rule with which they were logged.
+                problems.error(
+                        annotationUse,
+                        "does not roll back a replicated call whose result @Fallback replaces; set "
+                                + ROLL_BACK_FAILED_RESULT + " = true");
+            }
         }
     }
 
@@ -173,57 +190,18 @@ final class StateGaps {
                 && methodPlan.applied(PolicyAnnotation.REDUNDANT) == null;
     }
 
-    /** Returns whether {@code @Classify} may count a result of the method as a failure. */
-    private boolean mayFailResult() {
-        Applied applied = methodPlan.applied(PolicyAnnotation.CLASSIFY);
-        if (applied == null || !methodPlan.classifiesResults()) {
-            return false;
-        }
-        if (!(Types.boxed(Signatures.result(methodPlan.method())) instanceof TypeUse.Named result)) {
-            return true; // The result is an array or a type variable.
-        }
-        AnnotationValues classify = applied.values();
-        for (String attribute : List.of("failIf", "retryIf")) {
-            for (Located each : annotationUse.hierarchy().methods(classify.text(attribute))) {
-                if (each.method().parameters().length == 1 && mayTest(each.method(), result.name())) {
-                    return true;
-                }
-            }
-        }
-        return classify.types("value").stream().anyMatch(each -> classifierInspects(each, result.name()));
-    }
-
-    /** Returns whether a predicate may be passed a result of the given type, rather than only exceptions. */
-    private boolean mayTest(MethodModel predicate, String result) {
-        if (!(Types.boxed(Signatures.parameters(predicate).get(0)) instanceof TypeUse.Named tested)) {
-            return true;
-        }
-        Types types = annotationUse.types();
-        return !types.is(tested.name(), "java/lang/Throwable")
-                && (types.is(result, tested.name()) || types.is(tested.name(), result));
-    }
-
-    /** Returns whether a classifier overrides {@code classifyResult} in a way that may apply to the result type. */
-    private boolean classifierInspects(Type classifier, String result) {
-        List<Located> found = annotationUse
+    private boolean isReplicated() {
+        return annotationUse
                 .index()
-                .find(classifier.getInternalName())
-                .map(each -> new Hierarchy(each, annotationUse.index()).methods("classifyResult"))
-                .orElse(List.of());
-        String owner = found.isEmpty() ? "dev/reknit/Classifier" : found.get(0).owner();
-        if (owner.equals("dev/reknit/runtime/classify/HttpFailures")) {
-            return HttpMessages.typesWithStatus().stream()
-                    .anyMatch(each -> annotationUse.types().is(result, each.replace('.', '/')));
-        }
-        return !owner.equals("dev/reknit/Classifier");
+                .annotation(classPlan.type(), "Ldev/reknit/Replicated;")
+                .isPresent();
     }
 
     /** A fallback is not journaled like an alternate, because it must still answer when the store has failed. */
     private void checkFallback(String name) {
         for (Located each : annotationUse.hierarchy().methods(name)) {
             if (writes.changesState(each.owner(), each.method())) {
-                problems.warning(
-                        WeaveCode.WRITE_NOT_COVERED,
+                problems.error(
                         annotationUse,
                         "does not cover the fallback " + each.method().display()
                                 + ", whose changes a crash can lose after the call has returned; annotate it with @"
@@ -240,10 +218,9 @@ final class StateGaps {
             }
             String gap = describeGap(alternate);
             if (!gap.isEmpty() && writes.changesState(each.owner(), alternate)) {
-                problems.warning(WeaveCode.WRITE_NOT_COVERED, annotationUse, gap);
+                problems.error(annotationUse, gap);
             } else if (commitsByItself(alternate) && rejectsResults()) {
-                problems.warning(
-                        WeaveCode.FAILED_RESULT_COMMITTED,
+                problems.error(
                         annotationUse,
                         "does not roll back a rejected result of the alternate " + alternate.display()
                                 + ", which commits by its own annotation; put @Atomic on this method only, or set "
@@ -270,7 +247,7 @@ final class StateGaps {
     private boolean rejectsResults() {
         return hasTextValue(PolicyAnnotation.REDUNDANT, "accept")
                 || hasTextValue(PolicyAnnotation.RETRY, "on")
-                || mayFailResult();
+                || methodPlan.classifiesResults();
     }
 
     private boolean hasTextValue(PolicyAnnotation policy, String attribute) {
@@ -278,14 +255,11 @@ final class StateGaps {
         return applied != null && !applied.values().text(attribute).isEmpty();
     }
 
-    /** Returns the warning for an alternate whose scope is missing or does not suffice; empty if it does. */
+    /** Returns the error for an alternate whose scope is missing or does not suffice; empty if it does. */
     private String describeGap(MethodModel alternate) {
         String name = alternate.display();
         String annotation = statePolicy.values().name();
-        if (annotationUse
-                .index()
-                .annotation(classPlan.type(), "Ldev/reknit/Replicated;")
-                .isPresent()) {
+        if (isReplicated()) {
             return "does not cover the alternate " + name
                     + " of a replicated object; make its changes in a method with @" + annotation;
         }

@@ -1,6 +1,5 @@
 package dev.reknit.weaver.select;
 
-import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
@@ -10,45 +9,49 @@ import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
 import net.bytebuddy.jar.asm.Opcodes;
 
-/** Checks the call policies on a class, which cover the methods of that class and its subclasses, but no others. */
-final class UncoveredMethods {
+/**
+ * Checks the call policies on a class, which cover the methods of that class and its subclasses, but no others.
+ *
+ * @param hasInherited whether the class inherits a method that would run without one of these policies
+ */
+record UncoveredMethods(List<Problem> errors, boolean hasInherited) {
     private static final int MAX_LISTED = 5;
 
-    private UncoveredMethods() {}
-
-    /** Returns an error if the class's policies cover no method, or else a warning of the inherited methods. */
-    static List<Problem> problems(ClassModel type, ClassIndex index, Origins origins) {
-        Problems found = new Problems();
-        // The annotation of an abstract class or an interface is meant for its subtypes.
-        Applied policy = (type.access() & Opcodes.ACC_ABSTRACT) == 0 ? origins.findOwnCallPolicy() : null;
+    /** Returns an error if a policy of the class misses an inherited method, or covers no method at all. */
+    static UncoveredMethods of(ClassModel type, ClassIndex index, Origins origins) {
+        List<Applied> policies = origins.findOwnCallPolicies();
         // Scala copies the annotations of an object to a class of static forwarders, which has no constructor.
-        if (policy == null
+        if (policies.isEmpty()
                 || type.methods().stream().noneMatch(each -> each.name().equals("<init>"))) {
-            return List.of();
+            return new UncoveredMethods(List.of(), /* hasInherited= */ false);
         }
-        AnnotationUse annotationUse = new AnnotationUse(type, null, null, policy.values(), index);
-        List<String> inherited = InheritedChanges.uncovered(type, policy.guard().descriptor(), index);
-        String listed = String.join(", ", inherited.subList(0, Math.min(inherited.size(), MAX_LISTED)))
-                + (inherited.size() > MAX_LISTED ? " and others" : "");
+        Problems found = new Problems();
+        for (Applied each : policies) {
+            List<String> inherited =
+                    InheritedChanges.uncovered(type, each.guard().descriptor(), index);
+            if (!inherited.isEmpty()) {
+                found.error(
+                        new AnnotationUse(type, null, null, each.values(), index),
+                        "does not cover the inherited "
+                                + String.join(", ", inherited.subList(0, Math.min(inherited.size(), MAX_LISTED)))
+                                + (inherited.size() > MAX_LISTED ? " and others" : "")
+                                + "; annotate the supertype too, or move the annotation to the methods that need it,"
+                                + " overriding the inherited ones");
+                return new UncoveredMethods(found.all(), /* hasInherited= */ true);
+            }
+        }
         List<MethodModel> declared = type.methods().stream()
                 .filter(each -> !each.isInitializer() && !each.has(Opcodes.ACC_SYNTHETIC))
                 .toList();
-        // A class without any method has none that runs unguarded. It may serve its subclasses, or a guard.
-        boolean hasMethods = !declared.isEmpty() || !inherited.isEmpty();
-        if (hasMethods && declared.stream().noneMatch(PolicyLookup::isCoveredByClass)) {
-            String remedy = inherited.isEmpty()
-                    ? "; annotate the methods, or make the class abstract"
-                    : "; override " + listed + ", or annotate the superclass";
+        // An abstract class, or one without any method, may serve its subclasses or a guard.
+        if ((type.access() & Opcodes.ACC_ABSTRACT) == 0
+                && !declared.isEmpty()
+                && declared.stream().noneMatch(PolicyLookup::isCoveredByClass)) {
             found.error(
-                    annotationUse,
-                    "covers no method, since a class's annotation skips inherited, static and private ones" + remedy);
-        } else if (!inherited.isEmpty()) {
-            found.warning(
-                    WeaveCode.ANNOTATION_NOT_APPLIED,
-                    annotationUse,
-                    "does not cover the inherited " + listed + "; override those that need it, or move the annotation"
-                            + " to the methods");
+                    new AnnotationUse(type, null, null, policies.getFirst().values(), index),
+                    "covers no method, since a class's annotation skips static and private ones; annotate the methods,"
+                            + " or make the class abstract");
         }
-        return found.all();
+        return new UncoveredMethods(found.all(), /* hasInherited= */ false);
     }
 }

@@ -8,16 +8,17 @@ import dev.reknit.weaver.check.policy.Transactions;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.select.QualifierLookup.Qualifiers;
+import dev.reknit.weaver.select.ReachedCalls.Effect;
 import dev.reknit.weaver.select.ReachedCalls.Search;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * repeating policy, or of a pool, is an error in these cases:
  *
  * <ul>
- *   <li>it is an HTTP call, and neither its arguments nor its annotations show the request;
+ *   <li>it has {@code @Resilient}, a pool or the classifier for HTTP, and neither its arguments nor its annotations show
+ *       a request;
  *   <li>it has the classifier for SQL or gRPC;
  *   <li>it may start a non-idempotent call on a thread of the application, which marks do not reach.
  * </ul>
@@ -37,20 +39,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class UndeclaredIdempotency {
     private static final String PROBE = "Ldev/reknit/Probe;";
-    private static final String IF_SAFE =
-            " if executing the call twice is safe, as for a GET or a query, and otherwise @Idempotent(false)";
 
     private final ClassModel type;
     private final ClassIndex index;
     private final QualifierLookup lookup;
-    private final Function<String, Set<String>> subtypes;
 
     /** Created at the first search. */
     private @Nullable ReachedCalls calls;
 
-    UndeclaredIdempotency(
-            ClassModel type, ClassIndex index, Configured configured, Function<String, Set<String>> subtypes) {
-        this.subtypes = subtypes;
+    UndeclaredIdempotency(ClassModel type, ClassIndex index, Configured configured) {
         this.type = type;
         this.index = index;
         this.lookup = new QualifierLookup(type, index, configured);
@@ -73,24 +70,18 @@ final class UndeclaredIdempotency {
             return;
         }
         Search search = step != null ? Search.EFFECTS_OF_STEP : Search.EFFECTS_OF_BODY;
-        String callee =
+        Effect effect =
                 calls().findEffectOnOtherThread(ReachedCalls.use(type, plan.method()), /* isLazy= */ false, search);
-        if (callee == null) {
+        if (effect == null) {
             return;
         }
         Applied recorded = step != null ? step : Objects.requireNonNull(plan.applied(PolicyAnnotation.WORKFLOW));
-        AnnotationUse annotationUse = new AnnotationUse(type, plan.method(), null, recorded.values(), index);
-        if (step != null) {
-            problems.error(
-                    annotationUse,
-                    "may repeat " + callee + ", which is not idempotent and may start on another thread, after a crash;"
-                            + " add @Idempotent(false), or @Idempotent if executing the step twice is safe");
-        } else {
-            problems.error(
-                    annotationUse,
-                    "may repeat " + callee + ", which is not idempotent and may start on another thread, in a replay;"
-                            + " call it in a @Step with @Idempotent(false)");
-        }
+        String remedy = step != null
+                ? ", after a crash; add @Idempotent(false), or @Idempotent if executing the step twice is safe"
+                : ", in a replay; call it in a @Step with @Idempotent(false)";
+        problems.error(
+                new AnnotationUse(type, plan.method(), null, recorded.values(), index),
+                "may repeat " + effect.describe() + remedy + effect.furtherRemedy());
     }
 
     private void checkRepeated(MethodPlan plan, Applied repeating, Problems problems) {
@@ -100,24 +91,28 @@ final class UndeclaredIdempotency {
         }
         MethodModel method = plan.method();
         Use start = ReachedCalls.use(type, method);
-        // The annotations of a class also cover its getters.
-        if (repeating.source() == Applied.Source.CLASS && !calls().callsAnyMethod(start)) {
+        // The annotations of a class also cover its getters and its toString, which need no retry.
+        if (repeating.source() == Applied.Source.CLASS
+                && (Declarations.isOfObject(method) || !calls().callsAnyMethod(start))) {
             return;
         }
         AnnotationUse annotationUse = new AnnotationUse(type, method, null, repeating.values(), index);
         // A read-only transaction declares that its statements have no effect.
-        boolean isQuery = qualifiers.isUndeclaredSql() && Transactions.isReadOnly(annotationUse);
-        String risk = isQuery ? null : risk(method, qualifiers, plan.isResilient(), List.of(start));
-        if (risk == null) {
-            boolean isLazy = !method.isSuspend() && DeferredWork.isGuarded(method, index);
-            String callee = calls().findEffectOnOtherThread(start, isLazy, Search.EFFECTS);
-            risk = callee == null ? null : callee + ", which is not idempotent and may start on another thread";
-        }
-        if (risk != null) {
+        boolean isQuery = qualifiers.isUndeclaredSql() && !plan.isResilient() && Transactions.isReadOnly(annotationUse);
+        if (!isQuery && needsDeclaration(method, qualifiers, plan.isResilient())) {
             problems.error(
                     annotationUse,
-                    "may repeat " + risk + "; add @Idempotent" + IF_SAFE
-                            + ". If that depends on the arguments, override isIdempotent in a Classifier");
+                    "may repeat a call that has taken effect; add " + declarations(qualifiers)
+                            + ". A method with several calls takes @Idempotent(false) unless all are safe to repeat"
+                            + (plan.isResilient() ? ", or a plain @Retry in place of @Resilient" : ""));
+            return;
+        }
+        boolean isLazy = !method.isSuspend() && DeferredWork.isGuarded(method, index);
+        Effect effect = calls().findEffectOnOtherThread(start, isLazy, Search.EFFECTS);
+        if (effect != null) {
+            problems.error(
+                    annotationUse,
+                    "may repeat " + effect.describe() + "; add @Idempotent(false)" + effect.furtherRemedy());
         }
     }
 
@@ -128,101 +123,56 @@ final class UndeclaredIdempotency {
         if (poolInterface == null) {
             return;
         }
-        List<ClassModel> members = memberClasses(poolInterface);
+        // A vote sends each call to all members, so its strategy declares that this is safe.
+        boolean needsRequest = !redundant.values().constant("strategy").equals("VOTE");
         List<String> undeclared = new ArrayList<>();
-        String firstRisk = null;
+        String declarations = "";
         for (MethodModel each : methods(poolInterface)) {
             Qualifiers qualifiers = lookup.ofPoolMethod(pool, poolInterface, each);
-            String risk = qualifiers.isDeclared() || each.annotation(PROBE).isPresent()
-                    ? null
-                    : risk(each, qualifiers, /* impliesHttp= */ true, implementations(poolInterface, each, members));
-            if (risk != null) {
+            if (!qualifiers.isDeclared()
+                    && each.annotation(PROBE).isEmpty()
+                    && needsDeclaration(each, qualifiers, needsRequest)) {
                 undeclared.add(each.display());
-                firstRisk = firstRisk == null ? risk : firstRisk;
+                declarations = declarations(qualifiers);
             }
         }
-        if (firstRisk != null) {
+        if (!undeclared.isEmpty()) {
             problems.error(
                     new AnnotationUse(type, null, pool, redundant.values(), index),
-                    "may repeat " + firstRisk + ", in " + String.join(", ", undeclared)
-                            + "; add @Idempotent to the field or to each such method" + IF_SAFE);
+                    "may repeat a call of " + String.join(", ", undeclared)
+                            + " that has taken effect; add to the field, or to each such method, " + declarations);
         }
     }
 
     /**
-     * Describes the remote effect that an undeclared method may repeat; null for none.
+     * Returns whether an undeclared method needs a declaration.
      *
-     * @param impliesHttp whether the method has the default classifier for HTTP
-     * @param bodies the known implementations of the method
+     * @param needsRequest whether the method is repeated only if it shows an idempotent request
      */
-    private @Nullable String risk(MethodModel method, Qualifiers qualifiers, boolean impliesHttp, List<Use> bodies) {
-        if (qualifiers.isUndeclaredSqlOrGrpc()) {
-            return "a call that the server has executed, if only its reply is missing";
-        }
-        boolean readsHttp = qualifiers.dependsOnRequest() || (impliesHttp && !lookup.decidesIdempotency(qualifiers));
-        if (!readsHttp
-                || Requests.ofAnnotations(method, index) != Idempotency.NO_REQUEST
-                || Requests.isAmongParameters(method, index)) {
-            return null;
-        }
-        if (qualifiers.dependsOnRequest() || Requests.returnsResponse(method, index)) {
-            return "an HTTP request that is not among the arguments";
-        }
-        for (Use each : bodies) {
-            String client = calls().findHttpRequest(each);
-            if (client != null) {
-                return "an HTTP request of " + client + " that is not among the arguments";
-            }
-        }
-        return null;
+    private boolean needsDeclaration(MethodModel method, Qualifiers qualifiers, boolean needsRequest) {
+        return qualifiers.isUndeclaredSqlOrGrpc()
+                || ((qualifiers.dependsOnRequest() || (needsRequest && !lookup.decidesIdempotency(qualifiers)))
+                        && Requests.ofAnnotations(method, index) == Idempotency.NO_REQUEST
+                        && !Requests.isAmongParameters(method, index));
     }
 
-    /**
-     * Returns the classes that may be members of a pool: the implementations that this class creates or has in fields.
-     */
-    private List<ClassModel> memberClasses(ClassModel poolInterface) {
-        Set<String> names = calls().createdBy(type);
-        for (FieldModel field : type.fields()) {
-            String declared = field.signature() != null ? field.signature() : field.descriptor();
-            for (String each : declared.split("[<>;]", -1)) {
-                names.add(each.substring(each.indexOf('L') + 1));
-            }
-        }
-        List<ClassModel> members = new ArrayList<>();
-        for (String each : names) {
-            ClassModel found = calls().isOfApplication(each) ? index.find(each).orElse(null) : null;
-            if (found != null && index.isSubtype(each, poolInterface.name()).orElse(false)) {
-                members.add(found);
-            }
-        }
-        return members;
-    }
-
-    /** Returns a method of a pool's interface, and its undeclared implementations in members and in lambdas. */
-    private List<Use> implementations(ClassModel poolInterface, MethodModel method, List<ClassModel> members) {
-        List<Use> bodies = new ArrayList<>(List.of(ReachedCalls.use(poolInterface, method)));
-        for (ClassModel each : members) {
-            MethodModel own = each.method(method.name(), method.descriptor()).orElse(null);
-            if (own == null || !lookup.ofDeclaration(each, own).isDeclared()) {
-                bodies.add(ReachedCalls.use(each, method));
-            }
-        }
-        for (ClassModel.Lambda each : type.lambdas()) {
-            if (each.type().equals(poolInterface.name()) && each.name().equals(method.name())) {
-                MethodModel.Call body = each.body();
-                bodies.add(new Use(/* isField= */ false, body.owner(), body.name(), body.descriptor()));
-            }
-        }
-        return bodies;
+    private static String declarations(Qualifiers qualifiers) {
+        return "@Idempotent for a read or another call that is safe to repeat, or @Idempotent(false) for a write"
+                + (qualifiers.isUndeclaredSql()
+                        ? ", with connectsOnce = true in @Classify if it is one transaction, so that a deadlock is"
+                                + " still retried"
+                        : "");
     }
 
     /** Returns the instance methods that an interface declares or inherits from other interfaces. */
     private List<MethodModel> methods(ClassModel poolInterface) {
         List<MethodModel> found = new ArrayList<>();
         Set<String> seen = new HashSet<>();
-        for (ClassModel each : lookup.withSupertypes(poolInterface)) {
+        for (ClassModel each : QualifierLookup.withSupertypes(poolInterface, index)) {
             for (MethodModel method : each.isInterface() ? each.methods() : List.<MethodModel>of()) {
-                if (!method.isStatic() && !method.has(Opcodes.ACC_PRIVATE) && seen.add(OwnCalls.key(method))) {
+                if (!method.hasAny(Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC)
+                        && !Declarations.isOfObject(method)
+                        && seen.add(OwnCalls.key(method))) {
                     found.add(method);
                 }
             }
@@ -232,7 +182,7 @@ final class UndeclaredIdempotency {
 
     private ReachedCalls calls() {
         if (calls == null) {
-            calls = new ReachedCalls(type, index, lookup, subtypes);
+            calls = new ReachedCalls(type, index, lookup);
         }
         return calls;
     }

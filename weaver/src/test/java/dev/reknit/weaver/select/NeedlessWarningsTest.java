@@ -98,16 +98,19 @@ class NeedlessWarningsTest {
 
     @Test
     void fallback_isReportedOnce_andOnlyIfItChangesState() {
-        assertThat(warnings(Prices.class, WeaveCode.WRITE_NOT_COVERED))
+        assertThat(problems(Prices.class))
+                .filteredOn(each -> each.message().contains("does not cover the fallback"))
                 .map(each -> each.member() + " " + each.attribute())
                 .containsExactly("writing(NeedlessWarningsTest$Quote) Journaled");
     }
 
     private static List<Problem> warnings(Class<?> type, WeaveCode code) {
+        return problems(type).stream().filter(each -> each.code() == code).toList();
+    }
+
+    private static List<Problem> problems(Class<?> type) {
         ClassIndex index = ClassIndex.of(type.getClassLoader());
         byte[] classFile = Objects.requireNonNull(index.read(type.getName().replace('.', '/')));
-        return Weaver.standard().weave(classFile, index).report().problems().stream()
-                .filter(each -> each.code() == code)
-                .toList();
+        return Weaver.standard().weave(classFile, index).report().problems();
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.weaver.select;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
 import dev.reknit.weaver.Weaver;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The attributes of {@link Resilient} for the whole call work, or fail the build. */
 class ResilientAttributesTest {
+    @Idempotent
     static class Valid {
         @Resilient(callTimeout = 300, answers = IllegalArgumentException.class)
         void handler() {}

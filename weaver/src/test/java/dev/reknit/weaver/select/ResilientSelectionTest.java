@@ -3,6 +3,7 @@ package dev.reknit.weaver.select;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.BreakerScope;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Workflow;
 import dev.reknit.preset.Resilient;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mistake in {@link Resilient} is an error, as in one of its parts, and the presets cause no warning. */
 class ResilientSelectionTest {
+    @Idempotent
     static class Valid {
         @Resilient
         void plain() {}

@@ -27,6 +27,7 @@ class RetryWithoutRollbackTest {
 
         @Resilient
         @Checkpointed(skipOn = NoSuchElementException.class)
+        @Idempotent
         void preset() {
             next++;
         }
@@ -45,6 +46,7 @@ class RetryWithoutRollbackTest {
 
         @Resilient(answers = NoSuchElementException.class)
         @Checkpointed(skipOn = NoSuchElementException.class)
+        @Idempotent
         void answered() {
             next++;
         }

@@ -11,12 +11,12 @@ import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Step;
+import dev.reknit.Strategy;
 import dev.reknit.Workflow;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.classify.GrpcFailures;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.runtime.classify.SqlFailures;
-import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
@@ -99,77 +99,22 @@ class UndeclaredIdempotencyTest {
 
         @Redundant(from = "members")
         Api byDefault;
-
-        @Retry
-        void throughOrder() {
-            byDefault.order();
-        }
-
-        @Retry
-        void throughDeclared() {
-            declared.list();
-        }
     }
 
-    static class Callers {
-        Client client;
-
-        @Retry
-        void direct() {
-            client.undeclared();
-        }
-
-        @Hedge
-        void byHelperAndLambda() {
-            helper();
-        }
-
-        private void helper() {
-            List.of(1).forEach(each -> client.post());
-        }
-
-        @Retry
-        void ofOwnMethod() {
-            charge();
-        }
-
-        @Idempotent(false)
-        void charge() {}
-
-        @Retry
-        void ofIdempotentCalls() {
-            client.get();
-            client.query();
-        }
-
-        @Retry
-        @Idempotent
-        void declared() {
-            client.undeclared();
-        }
-
-        @CircuitBreaker
-        void notRepeated() {
-            client.undeclared();
-        }
-    }
-
-    private static List<Problem> problems(Class<?> type) {
+    static List<Problem> problems(Class<?> type) {
         ClassIndex index = ClassIndex.of(type.getClassLoader());
         byte[] classFile = Objects.requireNonNull(index.read(type.getName().replace('.', '/')));
         return Weaver.standard().weave(classFile, index).report().problems();
     }
 
-    private static List<Problem> problems(Class<?> type, WeaveCode code) {
-        return problems(type).stream().filter(each -> each.code() == code).toList();
-    }
-
     /** Returns the members with an error, after checking that each error names the remedy. */
-    private static List<String> refused(Class<?> type) {
+    static List<String> refused(Class<?> type) {
         List<Problem> errors = problems(type).stream()
                 .filter(each -> each.severity() == Problem.Severity.ERROR)
                 .toList();
-        assertThat(errors).allMatch(each -> each.message().contains("; add @Idempotent"));
+        assertThat(errors)
+                .allMatch(each ->
+                        each.message().matches(".*; add (to the field, or to each such method, )?@Idempotent.*"));
         return errors.stream()
                 .map(each -> each.member().replaceFirst("\\(.*", ""))
                 .toList();
@@ -277,6 +222,15 @@ class UndeclaredIdempotencyTest {
         int withoutHttp(int[] all) {
             return all.clone().length;
         }
+
+        Transport getter() {
+            return transport;
+        }
+
+        @Override
+        public String toString() {
+            return transport.toString();
+        }
     }
 
     static class PlainRetry {
@@ -287,9 +241,15 @@ class UndeclaredIdempotencyTest {
     }
 
     @Test
-    void resilient_needsADeclarationForARequestOutsideItsArguments() {
+    void resilient_needsADeclarationUnlessItShowsARequest() {
         assertThat(refused(Presets.class))
-                .containsExactly("direct", "byLambdaAndOtherClass", "withoutAClassifier", "byResponse");
+                .containsExactly(
+                        "direct",
+                        "byLambdaAndOtherClass",
+                        "withoutAClassifier",
+                        "byResponse",
+                        "ofDeclaredCalls",
+                        "withoutHttp");
         assertThat(refused(PlainRetry.class)).isEmpty();
     }
 
@@ -317,13 +277,16 @@ class UndeclaredIdempotencyTest {
 
         @Redundant(from = "unknown")
         Api withoutHttp;
+
+        @Redundant(from = "lambdas", strategy = Strategy.VOTE)
+        Callable<Object> vote;
     }
 
     @Test
     void pool_isRefusedWithItsUndeclaredMethods() {
-        assertThat(refused(Pools.class)).containsExactly("undeclared", "ofPlatform");
-        assertThat(problems(Pools.class).get(0).message()).contains(", in list();");
-        assertThat(refused(HttpPools.class)).containsExactly("ofClasses", "ofLambdas");
+        assertThat(refused(Pools.class)).containsExactly("undeclared", "ofPlatform", "byDefault");
+        assertThat(problems(Pools.class).get(0).message()).contains("a call of list() that");
+        assertThat(refused(HttpPools.class)).containsExactly("ofClasses", "ofLambdas", "withoutHttp");
     }
 
     static class Payments {
@@ -480,20 +443,6 @@ class UndeclaredIdempotencyTest {
                 .contains("Body.charge", "call it in a @Step with @Idempotent(false)");
     }
 
-    @Test
-    void repeatedCaller_isReportedWithTheCallThatCanStopIt() {
-        assertThat(problems(Callers.class, WeaveCode.REPEAT_MAY_BE_WITHHELD))
-                .map(each -> each.member() + " "
-                        + each.message().replaceFirst(", which.*", "").replaceFirst("\\w+\\$", ""))
-                .containsExactly(
-                        "direct() calls Client.undeclared()",
-                        "byHelperAndLambda() calls Client.post()",
-                        "ofOwnMethod() calls charge()");
-        assertThat(problems(Pools.class, WeaveCode.REPEAT_MAY_BE_WITHHELD))
-                .map(Problem::member)
-                .containsExactly("throughOrder()");
-    }
-
     @Classify(SqlFailures.class)
     static class Orders {
         List<Api> members;
@@ -520,5 +469,38 @@ class UndeclaredIdempotencyTest {
     @Test
     void sqlAndGrpcCalls_needADeclarationIfAPolicyRepeatsThem() {
         assertThat(refused(Orders.class)).containsExactlyInAnyOrder("place", "quote", "pool");
+        assertThat(problems(Orders.class))
+                .filteredOn(each -> each.member().equals("place()"))
+                .singleElement()
+                .extracting(Problem::message)
+                .asString()
+                .contains("connectsOnce = true");
+    }
+
+    @Retry
+    static class HiddenEffects {
+        List<Callable<String>> members;
+        Transport transport;
+
+        @Redundant(from = "members")
+        @Idempotent(false)
+        Callable<String> pool;
+
+        void poolElsewhere(ExecutorService executor) {
+            executor.submit(pool::call);
+        }
+
+        void requestElsewhere(ExecutorService executor, HttpRequest request) {
+            executor.submit(() -> transport.guarded(request));
+        }
+
+        void poolHere() throws Exception {
+            pool.call();
+        }
+    }
+
+    @Test
+    void poolOrGuardedRequestOnAnotherThread_needsADeclaration() {
+        assertThat(refused(HiddenEffects.class)).containsExactly("poolElsewhere", "requestElsewhere");
     }
 }

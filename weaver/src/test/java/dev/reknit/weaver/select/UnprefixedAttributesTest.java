@@ -2,6 +2,7 @@ package dev.reknit.weaver.select;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.AnnotationLookup;
@@ -51,6 +52,7 @@ class UnprefixedAttributesTest {
         void call();
     }
 
+    @Idempotent
     static class Prefixed {
         @Batch
         void call() {}

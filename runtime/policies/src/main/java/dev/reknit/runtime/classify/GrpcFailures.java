@@ -4,6 +4,7 @@ import dev.reknit.Classifier;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.client.Getter;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Classifies the status exceptions of gRPC.
  *
  * <p>{@code UNAVAILABLE}, {@code DEADLINE_EXCEEDED} and {@code RESOURCE_EXHAUSTED} are {@linkplain Verdict#TRANSIENT
- * transient}, and so is {@code CANCELLED} if the server or a proxy has reset the stream. {@code INTERNAL},
- * {@code UNKNOWN}, {@code DATA_LOSS} and {@code UNIMPLEMENTED} are {@linkplain Verdict#PERMANENT permanent}.
+ * transient}, and so is {@code CANCELLED} if the server or a proxy has reset the stream, and
+ * {@code UNKNOWN} for a closed connection. {@code INTERNAL}, any other {@code UNKNOWN}, {@code DATA_LOSS} and {@code UNIMPLEMENTED} are {@linkplain Verdict#PERMANENT permanent}.
  * {@code ABORTED} is retried without counting as a failure. Any other code is an answer.
  *
  * <p>As in gRPC's own retries (gRFC A6), the trailer {@code grpc-retry-pushback-ms} gives the delay, and forbids the
@@ -53,7 +54,9 @@ public final class GrpcFailures implements Classifier {
         }
         Verdict verdict = switch (code.name()) {
             case "UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED" -> Verdict.TRANSIENT;
-            case "INTERNAL", "UNKNOWN", "DATA_LOSS", "UNIMPLEMENTED" -> Verdict.PERMANENT;
+            // A cause never comes from the server, so it shows that this client has lost its connection.
+            case "UNKNOWN" -> failure.getCause() instanceof IOException ? Verdict.TRANSIENT : Verdict.PERMANENT;
+            case "INTERNAL", "DATA_LOSS", "UNIMPLEMENTED" -> Verdict.PERMANENT;
             case "ABORTED" -> Verdict.CONFLICT.with(Repeat.IF_IDEMPOTENT);
             case "CANCELLED" -> isReset(failure) ? Verdict.TRANSIENT : Verdict.ANSWER;
             default -> Verdict.ANSWER;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies the responses and exceptions of the JDK's {@code HttpClient}; Spring's {@code RestClient},
- * {@code RestTemplate}, {@code WebClient} and HTTP interfaces; OkHttp, Retrofit, Feign, Apache HttpClient 5 and the AWS
- * SDK 2.
+ * {@code RestTemplate}, {@code WebClient} and HTTP interfaces; OkHttp, Retrofit, Feign, Apache HttpClient 5, Jakarta
+ * REST, Vert.x and the AWS SDK 2.
  *
  * <p>408 and 429 are {@linkplain Verdict#NOT_EXECUTED not executed}, as is 413 with {@code Retry-After}. 501 and 505
  * are {@linkplain Verdict#PERMANENT permanent}, and other 5xx {@linkplain Verdict#TRANSIENT transient}. Any other
@@ -74,7 +74,7 @@ public final class HttpFailures implements Classifier, ReadsHttp {
         if (status >= 400 || (status > 0 && failure.getCause() == null)) {
             // Many services of AWS throttle with 400.
             boolean throttled = status < 500 && Boolean.TRUE.equals(THROTTLED.read(failure));
-            return ofResponse(failure, throttled ? 429 : status);
+            return ofResponse(failure, throttled ? 429 : HttpMessages.isAwsTimeout(failure) ? 504 : status);
         }
         // There is no status to judge. A request that is not idempotent, or that was answered with a body that cannot
         // be converted, is repeated only if a declaration permits it.

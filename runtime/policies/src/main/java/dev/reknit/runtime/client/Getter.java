@@ -30,8 +30,8 @@ public final class Getter extends ClassValue<Optional<MethodHandle>> {
     }
 
     /** Returns a method that takes a string. */
-    static Getter byKey(String name, String owner) {
-        return new Getter(List.of(owner), name, String.class);
+    static Getter byKey(String name, String... owners) {
+        return new Getter(List.of(owners), name, String.class);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Flow;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
@@ -33,17 +34,35 @@ public final class HttpMessages {
 
     private static final Getter SPRING_STATUS = Getter.of("value", SPRING + "HttpStatusCode", SPRING + "HttpStatus");
     private static final Getter SPRING_HEADER = Getter.byKey("getFirst", SPRING + "HttpHeaders");
+    private static final Getter AWS_DETAILS =
+            Getter.of("awsErrorDetails", AWS + "awscore.exception.AwsServiceException");
+    private static final Getter AWS_CODE = Getter.of("errorCode", AWS + "awscore.exception.AwsErrorDetails");
     private static final Getter AWS_STATUS = Getter.of("statusCode", AWS + "core.exception.SdkServiceException");
 
     /** The wrappers of responses, outermost first. */
     private static final Getter[] WRAPPERS = {
         Getter.of("response", "retrofit2.HttpException"),
         Getter.of("raw", "retrofit2.Response"),
-        Getter.of("getHead", APACHE + "Message")
+        Getter.of("getHead", APACHE + "Message"),
+        Getter.of("getResponse", "jakarta.ws.rs.WebApplicationException")
     };
 
-    private static final List<Format> FORMATS =
-            List.of(jdk(), spring(), webClientFilter(), okHttp(), feign(), apache(), apacheException(), aws());
+    private static final List<Format> FORMATS = List.of(
+            jdk(),
+            spring(),
+            webClientFilter(),
+            plain("code", "header", "okhttp3.Response"),
+            feign(),
+            apache(),
+            apacheException(),
+            aws(),
+            plain("getStatus", "getHeaderString", "jakarta.ws.rs.core.Response"),
+            plain(
+                    "statusCode",
+                    "getHeader",
+                    "io.vertx.core.http.HttpResponseHead",
+                    "io.vertx.mutiny.core.http.HttpClientResponse",
+                    "io.vertx.mutiny.ext.web.client.HttpResponse"));
 
     /**
      * The index of each class in {@link #FORMATS}; or else {@link #WRAPPED} or {@link #NO_FORMAT}, which are negative.
@@ -155,9 +174,10 @@ public final class HttpMessages {
                 (response, name) -> SPRING_HEADER.read(asHeaders.read(headers.read(response)), name));
     }
 
-    private static Format okHttp() {
-        Getter status = Getter.of("code", "okhttp3.Response");
-        return new Format(status, status::readInt, Getter.byKey("header", "okhttp3.Response")::read);
+    /** Returns the format of responses that have one method for the status, and one for a header. */
+    private static Format plain(String statusMethod, String headerMethod, String... owners) {
+        Getter status = Getter.of(statusMethod, owners);
+        return new Format(status, status::readInt, Getter.byKey(headerMethod, owners)::read);
     }
 
     private static Format feign() {
@@ -197,13 +217,12 @@ public final class HttpMessages {
     }
 
     private static Format aws() {
-        Getter details = Getter.of("awsErrorDetails", AWS + "awscore.exception.AwsServiceException");
         Getter http = Getter.of("sdkHttpResponse", AWS + "awscore.exception.AwsErrorDetails");
         Getter header = Getter.byKey("firstMatchingHeader", AWS + "http.SdkHttpResponse");
         return new Format(
                 AWS_STATUS,
                 AWS_STATUS::readInt,
-                (failure, name) -> header.read(http.read(details.read(failure)), name));
+                (failure, name) -> header.read(http.read(AWS_DETAILS.read(failure)), name));
     }
 
     // ---- types
@@ -319,6 +338,12 @@ public final class HttpMessages {
                 : failure.getClass().getName().equals("org.springframework.core.codec.DecodingException");
     }
 
+    /** Returns whether a service of AWS reports that it has stopped waiting for a request. It does so with 400. */
+    public static boolean isAwsTimeout(Throwable failure) {
+        return AWS_CODE.read(AWS_DETAILS.read(failure)) instanceof String code
+                && (code.equals("RequestTimeout") || code.equals("RequestTimeoutException"));
+    }
+
     /** Returns whether the body of a response has been written to a file. */
     public static boolean isInFile(Object response) {
         return BODY.read(response) instanceof Path;
@@ -337,6 +362,26 @@ public final class HttpMessages {
         if (holder == null) {
             holder = BODY.read(result);
         }
+        if (holder instanceof Flow.Publisher<?> body) {
+            return () -> body.subscribe(new Canceller());
+        }
         return holder instanceof AutoCloseable resource ? resource : null;
+    }
+
+    /** Cancels a body that nobody has subscribed to. */
+    private static final class Canceller implements Flow.Subscriber<Object> {
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            subscription.cancel();
+        }
+
+        @Override
+        public void onNext(Object item) {}
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onComplete() {}
     }
 }

@@ -21,6 +21,10 @@ public final class HttpTypes extends ClassValue<Boolean> {
             "org.springframework.web.",
             "org.apache.hc.",
             "software.amazon.awssdk.",
+            "jakarta.ws.rs.",
+            "io.vertx.core.http.",
+            "io.vertx.mutiny.core.http.",
+            "io.vertx.mutiny.ext.web.client.",
             "feign.",
             "okhttp3.",
             "retrofit2.");

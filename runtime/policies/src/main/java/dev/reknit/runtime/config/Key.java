@@ -87,7 +87,7 @@ public record Key(String type, String method, String parameters, String policy, 
         if (SourceProbe.isStorageKey(text)) {
             return withAttributeOnly(STORE);
         }
-        if (text.equals(SourceProbe.EPHEMERAL) || text.equals(SourceProbe.CONSTANTS)) {
+        if (SourceProbe.isDeclaration(text)) {
             throw new IllegalArgumentException(
                     "works only in a reknit.properties on the class path, which the weaver reads too; move it to src/main/resources");
         }

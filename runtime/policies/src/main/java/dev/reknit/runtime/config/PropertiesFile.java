@@ -53,11 +53,11 @@ public final class PropertiesFile {
         return settings;
     }
 
-    /** Returns the settings of a file on the class path, without its declarations about the state. */
+    /** Returns the settings of a file on the class path, without its declarations for the weaver. */
     public List<Setting> withoutDeclarations() {
         List<Setting> others = new ArrayList<>();
         for (Setting each : settings) {
-            if (!each.key().equals(SourceProbe.EPHEMERAL) && !each.key().equals(SourceProbe.CONSTANTS)) {
+            if (!SourceProbe.isDeclaration(each.key())) {
                 others.add(each);
             }
         }

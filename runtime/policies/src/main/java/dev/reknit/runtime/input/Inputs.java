@@ -44,7 +44,7 @@ public final class Inputs {
         }
     }
 
-    /** Returns the offset of an argument that is no buffer, and may set its mark; -1 if it cannot be rewound. */
+    /** Returns the offset of an argument that is no buffer; -1 if it cannot be rewound. */
     public static long offsetOf(@Nullable Object argument) {
         try {
             return argument == null ? -1 : Position.offsetOf(argument);
@@ -66,7 +66,7 @@ public final class Inputs {
      * Takes the positions of the buffers and streams from a wrapper that has already made the first attempt.
      *
      * @param kept from the index {@code first} on, a value for each buffer parameter: the position in the upper half,
-     *     and the limit in the lower. For each input stream or reader, its offset and its size
+     *     and the limit in the lower. For each input stream, its offset and its size
      */
     public void adoptPositions(long[] kept, int first) {
         for (int i = 0, next = first; i < parameters.length; i++) {

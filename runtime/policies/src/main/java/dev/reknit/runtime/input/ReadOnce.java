@@ -39,7 +39,7 @@ public final class ReadOnce {
 
     /** The types of which some objects can be rewound, if their position was recorded before the first attempt. */
     private static final List<Class<?>> REWINDABLE =
-            List.of(InputStream.class, Reader.class, ReadableByteChannel.class, Buffer.class, RandomAccessFile.class);
+            List.of(InputStream.class, ReadableByteChannel.class, Buffer.class, RandomAccessFile.class);
 
     private ReadOnce() {}
 
@@ -72,17 +72,31 @@ public final class ReadOnce {
                 "tools.jackson.core.JsonGenerator",
                 "io.netty.buffer.ByteBuf",
                 "io.netty.buffer.ByteBufHolder",
+                "java.util.concurrent.Flow$Publisher",
+                "org.reactivestreams.Publisher",
+                "io.reactivex.rxjava3.core.ObservableSource",
+                "io.vertx.core.streams.ReadStream",
+                "kotlinx.coroutines.flow.Flow",
+                "kotlinx.coroutines.channels.ReceiveChannel",
                 "okio.Source",
                 "okio.Sink",
                 "org.springframework.core.io.InputStreamResource",
                 "org.springframework.core.io.buffer.DataBuffer");
 
+        /** The publishers that are not consumed. Nothing shows whether any other one is hot. */
+        static final List<String> REPEATABLE =
+                List.of("reactor.core.publisher.Mono", "java.net.http.HttpRequest$BodyPublisher");
+
         @Override
         protected Boolean computeValue(Class<?> type) {
-            boolean found =
-                    NAMES.contains(type.getName()) || (type.getSuperclass() != null && get(type.getSuperclass()));
+            return isNamed(type, NAMES) && !isNamed(type, REPEATABLE);
+        }
+
+        private static boolean isNamed(Class<?> type, List<String> names) {
+            boolean found = names.contains(type.getName())
+                    || (type.getSuperclass() != null && isNamed(type.getSuperclass(), names));
             for (Class<?> each : type.getInterfaces()) {
-                found |= get(each);
+                found = found || isNamed(each, names);
             }
             return found;
         }
@@ -136,7 +150,7 @@ public final class ReadOnce {
 
     /** Returns whether a woven wrapper keeps the offset and size of a parameter. */
     static boolean isKeptStream(Class<?> type) {
-        return type == InputStream.class || type == Reader.class;
+        return type == InputStream.class;
     }
 
     /**
@@ -315,6 +329,11 @@ public final class ReadOnce {
     /** Returns the names of the types that an attempt consumes, for callers that do not load classes. */
     public static List<String> names() {
         return All.NAMES;
+    }
+
+    /** Returns the names of the types that are not consumed, although they extend one of {@link #names}. */
+    public static List<String> repeatableNames() {
+        return All.REPEATABLE;
     }
 
     /** Returns the names of the types whose position is recorded before the first attempt. */

@@ -25,6 +25,14 @@ public interface ContainerTransactions {
     @Nullable
     Predicate<Throwable> joinedBy(@Nullable Object self, Method method, @Nullable Object call);
 
+    /**
+     * Returns whether each attempt of a call has a transaction, which commits unless the body fails or returns late.
+     *
+     * @param call as for {@link #joinedBy}
+     * @param isStep whether the call is a step of a workflow's run
+     */
+    boolean commitsEachAttempt(@Nullable Object self, Method method, @Nullable Object call, boolean isStep);
+
     /** Returns whether a call has bypassed the container's proxy, and would make its attempts without a transaction. */
     boolean lacksTransaction(Object self, Method method);
 

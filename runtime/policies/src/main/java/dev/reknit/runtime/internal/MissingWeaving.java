@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * user how to add the agent.
  */
 public final class MissingWeaving {
+    /** The constant in which a woven class has the reason why one of its methods is refused. */
+    public static final String REFUSAL = "reknit$refusal";
+
     private static final String SELF_ATTACH = "dev.reknit.agent.command.SelfAttach";
     private static final String AGENT = "reknit-agent";
 

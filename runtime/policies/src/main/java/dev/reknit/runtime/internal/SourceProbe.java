@@ -27,6 +27,9 @@ public final class SourceProbe {
     /** The key that lists the classes and fields whose constants are saved by name. It is read like the one above. */
     public static final String CONSTANTS = "reknit/constants";
 
+    /** The key that lists the methods of libraries which run a function in place. It is read like the one above. */
+    public static final String IN_PLACE = "reknit/runsInPlace";
+
     /** The prefix of the keys of stores. */
     public static final String STORE = "reknit.store.";
 
@@ -47,6 +50,11 @@ public final class SourceProbe {
             List.of("runtime", "buildtime").contains(System.getProperty("org.graalvm.nativeimage.imagecode", ""));
 
     private SourceProbe() {}
+
+    /** Returns whether a key is one of those that the weaver reads from the class path. */
+    public static boolean isDeclaration(String key) {
+        return key.equals(EPHEMERAL) || key.equals(CONSTANTS) || key.equals(IN_PLACE);
+    }
 
     /**
      * Returns whether the working directory, the system properties or the environment variables may have a setting.

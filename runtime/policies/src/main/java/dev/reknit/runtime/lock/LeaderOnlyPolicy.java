@@ -126,8 +126,10 @@ final class LeaderOnlyPolicy implements Policy {
                 return PASS;
             }
             String lost = lease.whyLost();
+            // Only a transaction can still undo the work. Otherwise an exception would just end the caller's schedule.
+            boolean mustRollBack = lost != null && lease.isKeptForTransaction();
             lease.release();
-            if (lost != null) {
+            if (mustRollBack) {
                 run.fail(new LockedException(
                         name(),
                         "LeaderOnly(\"" + leader.value() + "\") on " + method.site()

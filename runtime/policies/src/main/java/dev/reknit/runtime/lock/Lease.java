@@ -310,8 +310,8 @@ public final class Lease {
         }
     }
 
-    /** Returns whether this thread already holds the lease for a transaction. */
-    private boolean isKeptForTransaction() {
+    /** Returns whether a transaction of this thread holds the lease. */
+    boolean isKeptForTransaction() {
         for (Frame each = skipEnded(CURRENT.get()); each != null; each = skipEnded(each.outer)) {
             if (each.lease == this && each.ended != null) {
                 return true;

@@ -17,8 +17,10 @@ import dev.reknit.runtime.event.InstanceEvent;
 import dev.reknit.runtime.input.Inputs;
 import dev.reknit.runtime.redundancy.Rotation.Slot;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -540,7 +542,7 @@ final class Failover {
     private void blame(Choice choice, Fault fault, Throwable failure) {
         if (choice.markJudged()) {
             // The share that may be ejected refers to the call's roster, which may be newer than the choice.
-            health().failed(roster(), choice.record(), fault, failure);
+            health().failed(roster(), choice.record(), fault, failure, delayAskedBy(failure));
             requestEarlyRefresh();
         }
     }
@@ -593,7 +595,18 @@ final class Failover {
         String why = whyNoFailover == null
                 ? " failed on every instance"
                 : " failed, and no other instance can be tried, since " + whyNoFailover;
-        return failures.allFailed(plan.site() + ": " + target.name() + why);
+        Duration shortest = failures.all().stream()
+                .map(each -> delayAskedBy(each.failure()))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        return failures.allFailed(plan.site() + ": " + target.name() + why, shortest);
+    }
+
+    /** Returns the delay that a member has asked for, as by {@code Retry-After}; zero for none. */
+    private Duration delayAskedBy(Throwable failure) {
+        return target.classification()
+                .verdict(owner(), /* result= */ null, failure)
+                .delay();
     }
 
     /** Creates the exception for answers without a majority. */

@@ -4,6 +4,7 @@ import dev.reknit.AllInstancesFailedException;
 import dev.reknit.AllInstancesFailedException.InstanceFailure;
 import dev.reknit.runtime.Suppressed;
 import dev.reknit.runtime.event.Fields;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -43,12 +44,12 @@ final class Failures {
     }
 
     /** Creates the exception that reports that all instances have failed. */
-    AllInstancesFailedException allFailed(String what) {
+    AllInstancesFailedException allFailed(String what, Duration retryAfter) {
         String listed = failures.stream()
                 .limit(MAX_LISTED)
                 .map(each -> each.instance() + ": " + Fields.describe(each.failure()))
                 .collect(Collectors.joining("; "));
         String more = failures.size() > MAX_LISTED ? "; and " + (failures.size() - MAX_LISTED) + " more" : "";
-        return new AllInstancesFailedException(what + ": " + listed + more, failures);
+        return new AllInstancesFailedException(what + ": " + listed + more, failures, retryAfter);
     }
 }

@@ -13,6 +13,7 @@ import dev.reknit.runtime.metrics.AvailabilityHistory;
 import dev.reknit.runtime.view.PoolView;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -124,14 +125,15 @@ final class GroupHealth {
         reportRecovery(roster, record);
     }
 
-    void failed(Roster roster, MemberRecord record, Fault fault, Throwable failure) {
+    /** Records a failure. A {@code delay} that the member has asked for limits its ejection, unless it is zero. */
+    void failed(Roster roster, MemberRecord record, Fault fault, Throwable failure, Duration delay) {
         long now = now();
         fieldMetrics.count(fault);
         record.recordOutage(now);
         // One vote against the majority ejects a member; other failures must be repeated.
         OutlierDetector.Ejection ejection = fault == Fault.DISSENTED
                 ? ejections.eject(record.instance(), roster.instances(), now)
-                : ejections.failed(record.instance(), roster.instances(), now);
+                : ejections.failed(record.instance(), roster.instances(), now, TimeUnit.NANOSECONDS.convert(delay));
         record.troubled = true;
         reportEjection(roster, record, ejection, failure);
         reportOutage(roster);
@@ -150,7 +152,8 @@ final class GroupHealth {
                 new TimeoutException(
                         plan.site() + ": " + record.name()
                                 + " did not answer within the caller's deadline; set a shorter Redundant.timeout to fail over in time",
-                        Duration.ZERO));
+                        Duration.ZERO),
+                /* delay= */ Duration.ZERO);
     }
 
     /** Records that the pool could not serve a call, or that probes have found too few members up. */

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * private final Members<Mirror> mirrors = Members.ofHost("mirrors.internal", HttpMirror::new);
  *
  * @Redundant(from = "mirrors")
+ * @Idempotent
  * private Mirror mirror;
  * }</pre>
  *

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * consecutive failures [1, 2]. It reads no clock; the time is an argument.
  *
  * <p>An instance is <em>ejected</em> after {@code ejectAfter} consecutive failures, for the ejection time multiplied by
- * the number of ejections since its last success. After that it is <em>on trial</em>: one call claims it, and excludes
+ * the number of ejections since its last success, or for a shorter delay that its last failure asks for. After that it is <em>on trial</em>: one call claims it, and excludes
  * other calls for as long as the ejection lasted. A success returns the instance and clears its record. A failure
  * ejects it again, for longer. A call with neither outcome passes the trial to the next call, and the trial of a call
  * that never ends expires.
@@ -105,6 +105,9 @@ final class OutlierDetector {
 
         /** The time until which other calls avoid the instance. */
         long keptAwayUntil;
+
+        /** The limit of an ejection or demotion, which the latest failure has set. */
+        long maxAvoidedNanos = Long.MAX_VALUE;
 
         /** Whether a call has claimed the trial, and has not ended yet. */
         boolean onTrial;
@@ -373,10 +376,15 @@ final class OutlierDetector {
         return entry.ejections > 0;
     }
 
-    /** Records a failure, and returns the resulting ejection, or null if the instance is not ejected. */
-    synchronized @Nullable Ejection failed(Object instance, Object[] group, long now) {
+    /**
+     * Records a failure, and returns the resulting ejection, or null if the instance is not ejected.
+     *
+     * @param askedNanos the delay that the instance has asked for, which limits its ejection; 0 for none
+     */
+    synchronized @Nullable Ejection failed(Object instance, Object[] group, long now, long askedNanos) {
         Entry entry = findOrAdd(instance, group);
         entry.failures++;
+        entry.maxAvoidedNanos = askedNanos > 0 ? askedNanos : Long.MAX_VALUE;
         boolean enough = settings.ejectAfter() > 0 && entry.failures >= settings.ejectAfter();
         return enough ? eject(entry, group, now) : null;
     }
@@ -406,7 +414,7 @@ final class OutlierDetector {
         int away = countKeptAway(group, now);
         if (away >= settings.share(group.length)) {
             entry.demoted = settings.maxEjectedPercent() > 0;
-            entry.demotedUntil = now + settings.ejectionNanos();
+            entry.demotedUntil = now + Math.min(settings.ejectionNanos(), entry.maxAvoidedNanos);
             invalidateFor(entry);
             return null;
         }
@@ -414,7 +422,7 @@ final class OutlierDetector {
         invalidate();
         entry.ejections++;
         anyEjected = true;
-        long nanos = settings.ejectionNanos(entry.ejections);
+        long nanos = Math.min(settings.ejectionNanos(entry.ejections), entry.maxAvoidedNanos);
         entry.keptAwayUntil = now + nanos;
         return new Ejection(entry.failures, nanos, group.length - away - 1);
     }

@@ -5,6 +5,7 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event.FailedOver;
 import dev.reknit.runtime.internal.SetupException;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ final class RecoveryLayer implements Layer {
         if (block.rethrows()) {
             endWith(attempt);
         } else {
-            run.fail(failures.allFailed(run.method().site() + ": " + whyNoAlternate));
+            run.fail(failures.allFailed(run.method().site() + ": " + whyNoAlternate, Duration.ZERO));
         }
         return PASS;
     }

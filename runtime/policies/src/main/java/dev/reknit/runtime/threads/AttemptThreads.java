@@ -9,6 +9,7 @@ import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.VerticleQueue;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.runtime.time.WorkerPool;
 import java.lang.reflect.Constructor;
@@ -125,7 +126,9 @@ public final class AttemptThreads {
         if (simulation != null) {
             simulation.awaitWorkers(outcome);
         }
-        return outcome.get();
+        try (var _ = Thread.currentThread().isVirtual() ? VerticleQueue.leave() : null) {
+            return outcome.get();
+        }
     }
 
     /**

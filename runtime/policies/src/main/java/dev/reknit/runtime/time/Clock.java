@@ -1,5 +1,6 @@
 package dev.reknit.runtime.time;
 
+import dev.reknit.runtime.internal.VerticleQueue;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -34,7 +35,9 @@ public interface Clock {
      * @param nanos how long at most, in nanoseconds; 0 or less returns at once
      */
     default void park(long nanos) {
-        LockSupport.parkNanos(nanos);
+        try (var _ = Thread.currentThread().isVirtual() ? VerticleQueue.leave() : null) {
+            LockSupport.parkNanos(nanos);
+        }
     }
 
     /** Returns the means to coordinate other threads with this clock; empty unless it is simulated. */

@@ -66,7 +66,8 @@ final class AbandonLayer implements Layer {
     public long after() {
         boolean held = ticket > 0;
         long left = held ? policy.watch().leftNanos(ticket) : 0;
-        if (!leave()) {
+        // The result may have arrived together with the interrupt.
+        if (!leave() && !(run.failure() == null && policy.hasEffect(run))) {
             throw policy.timedOut(run);
         }
         if (held) {

@@ -76,6 +76,9 @@ final class StageLayer implements Layer {
         // No timer was set for a stage that is already complete, but its work may have blocked the starting thread
         // until after the deadline.
         if (failsIfLate() && deadline.leftNanos() == 0) {
+            if (!stage.toCompletableFuture().isCompletedExceptionally() && policy.hasEffect(run)) {
+                return stage;
+            }
             late = true;
             stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));

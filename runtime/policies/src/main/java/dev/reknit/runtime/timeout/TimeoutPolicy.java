@@ -222,7 +222,7 @@ final class TimeoutPolicy implements Policy {
      * early at the interrupt, so its first such result is reported.
      */
     boolean keepsLateResult(Run run) {
-        if (alwaysKeepsLateResult) {
+        if (alwaysKeepsLateResult || hasEffect(run)) {
             return true;
         }
         if (methodForLateResults == null || !LateAttemptChanges.areOf(methodForLateResults.method(), run.arguments())) {
@@ -232,6 +232,12 @@ final class TimeoutPolicy implements Policy {
             context.environment().publish(RuntimeCode.LATE_RESULT_KEPT.with(methodForLateResults.site()));
         }
         return true;
+    }
+
+    /** Returns whether an attempt that has returned has committed a transaction, or is not idempotent. */
+    boolean hasEffect(Run run) {
+        boolean discards = methodForLateResults == null && context.method() instanceof GuardedMethod;
+        return run.commitsEachAttempt() || (!discards && run.isNonIdempotent());
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.AllInstancesFailedException;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.event.Event.FailedOver;
@@ -47,6 +48,7 @@ class GroupConcurrencyTest {
                 ejectionTime = 5,
                 maxEjectionTime = 20,
                 maxEjectedPercent = 50)
+        @Idempotent
         final Mirror mirror = (Mirror) MIRROR.instance(this);
     }
 

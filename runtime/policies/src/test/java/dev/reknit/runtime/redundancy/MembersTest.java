@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -29,6 +30,7 @@ class MembersTest {
         private final Members<Responder> mirrors;
 
         @Redundant(from = "mirrors")
+        @Idempotent
         final Mirror mirror =
                 (Mirror) RedundantField.create(MethodHandles.lookup(), "mirror").instance(this);
 

@@ -31,20 +31,20 @@ class OutlierDetectorTest {
 
     @Test
     void fewerFailuresThanTheThreshold_staysInUse() {
-        assertThat(health.failed(A, TWO, 0)).isNull();
-        assertThat(health.failed(A, TWO, 0)).isNull();
+        assertThat(health.failed(A, TWO, 0, 0)).isNull();
+        assertThat(health.failed(A, TWO, 0, 0)).isNull();
         assertThat(first(TWO, 0)).isEqualTo(0);
         assertThat(health.clean()).isFalse();
     }
 
     @Test
     void successInBetween_resetsTheFailureCount() {
-        health.failed(A, TWO, 0);
-        health.failed(A, TWO, 0);
+        health.failed(A, TWO, 0, 0);
+        health.failed(A, TWO, 0, 0);
         assertThat(health.succeeded(A)).isFalse();
         assertThat(health.clean()).isTrue();
-        health.failed(A, TWO, 0);
-        assertThat(health.failed(A, TWO, 0)).isNull();
+        health.failed(A, TWO, 0, 0);
+        assertThat(health.failed(A, TWO, 0, 0)).isNull();
     }
 
     @Test
@@ -58,7 +58,7 @@ class OutlierDetectorTest {
     @Test
     void failureOfAnEarlierCall_doesNotProlongTheEjection() {
         eject(A, TWO, 0);
-        assertThat(health.failed(A, TWO, 50)).isNull();
+        assertThat(health.failed(A, TWO, 50, 0)).isNull();
         assertThat(first(TWO, 100)).isEqualTo(0);
     }
 
@@ -82,10 +82,10 @@ class OutlierDetectorTest {
     void trialsFail_eachEjectionLastsLongerUpToTheMaximum() {
         eject(A, TWO, 0);
         first(TWO, 100);
-        assertThat(health.failed(A, TWO, 100)).isEqualTo(new Ejection(4, 200, 1));
+        assertThat(health.failed(A, TWO, 100, 0)).isEqualTo(new Ejection(4, 200, 1));
         assertThat(first(TWO, 299)).isEqualTo(1);
         assertThat(first(TWO, 300)).isEqualTo(0);
-        assertThat(health.failed(A, TWO, 300)).isEqualTo(new Ejection(5, 250, 1));
+        assertThat(health.failed(A, TWO, 300, 0)).isEqualTo(new Ejection(5, 250, 1));
         assertThat(first(TWO, 549)).isEqualTo(1);
         assertThat(first(TWO, 550)).isEqualTo(0);
     }
@@ -119,14 +119,14 @@ class OutlierDetectorTest {
         assertThat(eject(B, TWO, 0)).isNull();
         assertThat(first(TWO, 50)).isEqualTo(1);
         health.succeeded(A);
-        assertThat(health.failed(B, TWO, 60)).isEqualTo(new Ejection(4, 100, 1));
+        assertThat(health.failed(B, TWO, 60, 0)).isEqualTo(new Ejection(4, 100, 1));
     }
 
     @Test
     void ejectionQuotaUsedByAnother_trialDoesNotBlockOtherCalls() {
         eject(A, TWO, 0);
         eject(B, TWO, 0);
-        assertThat(health.failed(B, TWO, 100)).isNotNull();
+        assertThat(health.failed(B, TWO, 100, 0)).isNotNull();
         assertThat(first(TWO, 100)).isEqualTo(0);
         assertThat(first(TWO, 100)).isEqualTo(0);
     }
@@ -151,8 +151,8 @@ class OutlierDetectorTest {
     @Test
     void allEjected_areStillTried() {
         OutlierDetector whole = new OutlierDetector(new HealthSettings(1, 100, 100, 100, 0));
-        whole.failed(A, TWO, 0);
-        whole.failed(B, TWO, 0);
+        whole.failed(A, TWO, 0, 0);
+        whole.failed(B, TWO, 0, 0);
         boolean[] tried = {false, false};
         assertThat(choose(whole, TWO, tried, 0, 50)).isEqualTo(0);
         tried[0] = true;
@@ -216,7 +216,7 @@ class OutlierDetectorTest {
         assertThat(longest.ejectionNanos(2)).isEqualTo(Long.MAX_VALUE - 1);
         assertThat(longest.ejectionNanos(3)).isEqualTo(Long.MAX_VALUE);
         OutlierDetector whole = new OutlierDetector(new HealthSettings(1, Long.MAX_VALUE, Long.MAX_VALUE, 50, 0));
-        whole.failed(A, TWO, 1000);
+        whole.failed(A, TWO, 1000, 0);
         assertThat(choose(whole, TWO, new boolean[2], 0, 1000)).isEqualTo(1);
         assertThat(choose(whole, TWO, new boolean[2], 0, 1_000_000_000)).isEqualTo(1);
     }
@@ -231,9 +231,9 @@ class OutlierDetectorTest {
     }
 
     private static Ejection eject(Object instance, Object[] group, long now, OutlierDetector health) {
-        health.failed(instance, group, now);
-        health.failed(instance, group, now);
-        return health.failed(instance, group, now);
+        health.failed(instance, group, now, 0);
+        health.failed(instance, group, now, 0);
+        return health.failed(instance, group, now, 0);
     }
 
     /** Chooses among the candidates in round-robin order. */

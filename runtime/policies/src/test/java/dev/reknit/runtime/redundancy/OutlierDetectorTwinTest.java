@@ -66,7 +66,7 @@ class OutlierDetectorTwinTest {
                 }
                 default -> {
                     int awayBefore = twin.away(group, now).size();
-                    Ejection ejection = health.failed(instance, instances, now);
+                    Ejection ejection = health.failed(instance, instances, now, 0);
                     assertThat(ejection).as(place).isEqualTo(twin.failed(one, group, now));
                     assertThat(twin.away(group, now).size())
                             .as(place)

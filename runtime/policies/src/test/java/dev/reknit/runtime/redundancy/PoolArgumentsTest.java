@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
@@ -30,6 +31,7 @@ class PoolArgumentsTest {
     private final List<Disk> disks = new ArrayList<>(List.of(new Part(0), new Part(1), new Part(2)));
 
     @Redundant(from = "disks")
+    @Idempotent
     private final Disk first = field("first");
 
     @Redundant(from = "disks", strategy = Strategy.VOTE, tolerance = 0.5)

@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.AllInstancesFailedException;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.event.Event.InstanceEjected;
@@ -39,9 +40,11 @@ class PoolHealthTest {
                 outlierFactor = 1.9,
                 outlierInterval = 1_000,
                 outlierCalls = 20)
+        @Idempotent
         final Mirror rated = field("rated");
 
         @Redundant(from = "all", strategy = Strategy.ROUND_ROBIN, slowStart = 10_000, ejectAfter = 1)
+        @Idempotent
         final Mirror spared = field("spared");
 
         @Redundant(
@@ -50,6 +53,7 @@ class PoolHealthTest {
                 ejectAfter = 1,
                 maxEjectedPercent = 100,
                 panicPercent = 50)
+        @Idempotent
         final Mirror panicking = field("panicking");
 
         private Mirror field(String name) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.AllInstancesFailedException;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.metrics.Meter;
@@ -24,6 +25,7 @@ class PoolLifetimesTest {
     private final List<Mirror> mirrors = List.of(a, b);
 
     @Redundant(from = "mirrors")
+    @Idempotent
     private final Mirror mirror =
             (Mirror) RedundantField.create(MethodHandles.lookup(), "mirror").instance(this);
 

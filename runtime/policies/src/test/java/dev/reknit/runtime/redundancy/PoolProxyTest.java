@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import java.io.IOException;
@@ -123,14 +124,17 @@ class PoolProxyTest {
         private final List<All> all;
 
         @Redundant(from = "all", ejectAfter = 0, skipOn = IOException.class)
+        @Idempotent
         final All field =
                 (All) RedundantField.create(MethodHandles.lookup(), "field").instance(this);
 
         @Redundant(from = "all", strategy = Strategy.ROUND_ROBIN)
+        @Idempotent
         final All turns =
                 (All) RedundantField.create(MethodHandles.lookup(), "turns").instance(this);
 
         @Redundant(from = "all", strategy = Strategy.LEAST_LOADED)
+        @Idempotent
         final All leastLoaded = (All)
                 RedundantField.create(MethodHandles.lookup(), "leastLoaded").instance(this);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.AllInstancesFailedException;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Redundant;
 import dev.reknit.ResultRejectedException;
@@ -54,24 +55,31 @@ class PoolStrategyTest {
         private final List<Keyed> keyed = new CopyOnWriteArrayList<>();
 
         @Redundant(from = "mirrors", strategy = Strategy.FASTEST, delay = 50)
+        @Idempotent
         final Mirror fastest = field("fastest");
 
         @Redundant(from = "mirrors", timeout = 200, ejectAfter = 2)
+        @Idempotent
         final Mirror limited = field("limited");
 
         @Redundant(from = "mirrors", timeout = 200, ejectAfter = 100)
+        @Idempotent
         final Mirror patient = field("patient");
 
         @Redundant(from = "mirrors", accept = "isGood")
+        @Idempotent
         final Mirror tested = field("tested");
 
         @Redundant(from = "mirrors", strategy = Strategy.ROUND_ROBIN, weight = "weight")
+        @Idempotent
         final Mirror weighted = field("weighted");
 
         @Redundant(from = "mirrors", strategy = Strategy.LEAST_LOADED)
+        @Idempotent
         final Mirror leastLoaded = field("leastLoaded");
 
         @Redundant(from = "keyed", strategy = Strategy.ROUND_ROBIN)
+        @Idempotent
         final Keyed sticky =
                 (Keyed) RedundantField.create(MethodHandles.lookup(), "sticky").instance(this);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.reknit.Idempotent;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.event.Event;
@@ -127,21 +128,27 @@ class ProbeTest {
         private final List<T> nodes;
 
         @Redundant(from = "nodes")
+        @Idempotent
         Alive alive;
 
         @Redundant(from = "nodes")
+        @Idempotent
         Impatient impatient;
 
         @Redundant(from = "nodes")
+        @Idempotent
         Listening listening;
 
         @Redundant(from = "nodes")
+        @Idempotent
         Serving serving;
 
         @Redundant(from = "nodes")
+        @Idempotent
         Wrong wrong;
 
         @Redundant(from = "nodes")
+        @Idempotent
         OutOfRange outOfRange;
 
         Service(List<T> nodes) {

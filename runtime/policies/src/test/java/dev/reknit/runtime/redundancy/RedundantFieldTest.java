@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.AllInstancesFailedException;
 import dev.reknit.AllInstancesFailedException.InstanceFailure;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.Environment;
@@ -51,12 +52,15 @@ class RedundantFieldTest {
                 ejectionTime = 10,
                 maxEjectionTime = 40,
                 ejectionTimeUnit = ChronoUnit.SECONDS)
+        @Idempotent
         final Mirror mirror;
 
         @Redundant(from = "mirrors", strategy = Strategy.ROUND_ROBIN)
+        @Idempotent
         final Mirror turns;
 
         @Redundant(from = "mirrors", ejectAfter = 0)
+        @Idempotent
         final Mirror strict;
 
         Service(Object... instances) {
@@ -349,24 +353,31 @@ class RedundantFieldTest {
         private boolean streamClosed;
 
         @Redundant(from = "inherited")
+        @Idempotent
         Mirror list;
 
         @Redundant(from = "inArray")
+        @Idempotent
         Mirror array;
 
         @Redundant(from = "streamed")
+        @Idempotent
         Mirror stream;
 
         @Redundant(from = "queued")
+        @Idempotent
         Mirror deque;
 
         @Redundant(from = "hidden")
+        @Idempotent
         Mirror supplier;
 
         @Redundant(from = "both")
+        @Idempotent
         Mirror method;
 
         @Redundant(from = "ALL")
+        @Idempotent
         static Mirror shared = (Mirror) SHARED.instance(null);
 
         private final List<Mirror> both = List.of();

@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.AllInstancesFailedException;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -30,6 +31,7 @@ class StageFailoverTest {
         private final List<Mirror> mirrors;
 
         @Redundant(from = "mirrors", ejectAfter = 2, failOn = IOException.class)
+        @Idempotent
         final Mirror mirror = (Mirror) MIRROR.instance(this);
 
         Service(List<Mirror> mirrors) {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Classify;
+import dev.reknit.Fallback;
 import dev.reknit.Journaled;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A result that {@code @Retry(on = ...)} or {@code @Redundant(accept = ...)} rejects also causes a rollback, so that
  * the next attempt starts from the same state as the first. A result that {@code @Classify} counts as failed is rolled
- * back if the method has one of those two annotations, or if the state annotation sets {@code rollBackFailedResult}.
+ * back if the method has one of those two annotations or {@code @Fallback}, or if the state annotation sets {@code rollBackFailedResult}.
  *
  * @param rollsBackOn the failures that cause a rollback
  * @param rejects the results that cause a rollback
@@ -185,13 +186,28 @@ record CheckpointPlan(
         ResultTest retryOn =
                 namedPredicate(method, "Retry.on", retry == null || method.asynchronous() ? "" : retry.on());
         ResultTest accept = namedPredicate(method, "Redundant.accept", redundant == null ? "" : redundant.accept());
-        boolean classifies = (retry != null || redundant != null || rollBackFailedResult) && !method.asynchronous();
+        boolean mayBeReplaced = retry != null || redundant != null || hasFallback(method);
+        boolean classifies = (mayBeReplaced || rollBackFailedResult) && !method.asynchronous();
         Classification classification = classifies
                 ? Classification.of(method, method.annotation(Classify.class), null)
                 : Classification.DEFAULT;
         return (self, result) -> !classification.verdict(self, result, null).isAnswer()
                 || (retryOn != null && retryOn.test(self, result))
                 || (accept != null && !accept.test(self, result));
+    }
+
+    private static boolean hasFallback(GuardedMethod method) {
+        return method.mentions("Fallback") && method.annotation(Fallback.class) != null;
+    }
+
+    /** Returns whether a journaled method rolls a failed result back only because it has a fallback. */
+    boolean rejectsOnlyForFallback() {
+        Journaled journaled = method.annotation(Journaled.class);
+        return hasFallback(method)
+                && journaled != null
+                && !journaled.rollBackFailedResult()
+                && method.annotation(Retry.class) == null
+                && method.annotation(Redundant.class) == null;
     }
 
     /** Returns the predicate method that an attribute names; null if the name is empty. */

@@ -6,6 +6,7 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.VerticleQueue;
 import dev.reknit.runtime.state.InstanceLock.HolderLimit;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Nanos;
@@ -131,7 +132,7 @@ public final class LockWait {
         long pause = hasMonitor ? FIRST_CHECK_WITH_MONITOR_NANOS : FIRST_CHECK_NANOS;
         boolean reported = false;
         long now = began;
-        try {
+        try (var _ = Thread.currentThread().isVirtual() ? VerticleQueue.leave() : null) {
             while (true) {
                 if (tryBypass(bypass)) {
                     return false;

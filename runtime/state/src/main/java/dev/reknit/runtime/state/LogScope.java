@@ -213,6 +213,15 @@ public final class LogScope extends CopyingScope {
     }
 
     @Override
+    public void replayed(@Nullable Object result) {
+        if (Objects.requireNonNull(plan).rejectsOnlyForFallback()) {
+            succeeded();
+        } else {
+            succeeded(result);
+        }
+    }
+
+    @Override
     public void succeeded(@Nullable Object result, HeldLocks unit) {
         commitTransaction(unit, /* hasResult= */ true, result);
     }

@@ -90,6 +90,14 @@ public abstract class Scope {
     public abstract void committed(HeldLocks unit);
 
     /**
+     * As {@link #succeeded(Object)} for the replay of a command. A command whose result a fallback has replaced is in
+     * the journal only if it has kept its changes.
+     */
+    public void replayed(@Nullable Object result) {
+        succeeded(result);
+    }
+
+    /**
      * As {@link #succeeded(Object)} for a journaled call, whose changes are committed before the scope ends.
      *
      * @throws RuntimeException if they cannot be committed; they are rolled back then

@@ -44,6 +44,7 @@ class BreakerCallersTest {
     final List<Gateway> gateways = List.of(() -> bank.request(this::charge), () -> this.charges++);
 
     @Redundant(from = "gateways")
+    @Idempotent
     Gateway gateway;
 
     private int charges;

@@ -15,6 +15,7 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.LogSettings;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -90,7 +91,7 @@ class FencingTest {
             program(store -> {
                 long before = store.durable();
                 assertThatThrownBy(() -> guard.run(() -> write(store)))
-                        .isInstanceOf(LockedException.class)
+                        .isInstanceOf(guard == LOCKED ? LockedException.class : StoreException.class)
                         .hasMessageContaining("has token 1, and a holder with token 41 has written already");
                 assertThat(store.durable()).isEqualTo(before);
                 assertThat(Thread.interrupted()).isFalse();

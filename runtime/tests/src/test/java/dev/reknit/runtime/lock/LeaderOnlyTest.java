@@ -3,6 +3,7 @@ package dev.reknit.runtime.lock;
 import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.LeaderOnly;
 import dev.reknit.LockedException;
@@ -59,17 +60,14 @@ class LeaderOnlyTest {
     void leaderWithoutADatabase_stopsAndNobodyWorks() {
         work(one, "one");
         leases.setDown(true);
-        assertThatThrownBy(() -> {
-                    try (Environment.Binding bound = one.bind()) {
-                        Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "cleaner"))
-                                .call(() -> {
-                                    time.sleep(TimeUnit.SECONDS.toNanos(60));
-                                    return true;
-                                });
-                    }
-                })
-                .isInstanceOf(LockedException.class)
-                .hasMessageContaining("leadership was lost while the method ran");
+        try (Environment.Binding bound = one.bind()) {
+            // An exception would end the schedule of an executor.
+            boolean isInterrupted = Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "cleaner"))
+                    .call(() -> catchThrowable(() -> time.sleep(TimeUnit.SECONDS.toNanos(60)))
+                            instanceof InterruptedException);
+            assertThat(isInterrupted).isTrue();
+            assertThat(Thread.interrupted()).isFalse();
+        }
         work(one, "one");
         work(two, "two");
         assertThat(done).containsExactly("one 1");
@@ -115,13 +113,12 @@ class LeaderOnlyTest {
     void leaseThatIsLostDuringTheShutdown_interruptsTheCall() {
         try (Environment.Binding bound = one.bind()) {
             Guard guard = Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "cleaner"));
-            assertThatThrownBy(() -> guard.run(() -> {
-                        LeaseRegistry.of(one).close();
-                        leases.setDown(true);
-                        time.advance(SimulatedLeases.LENGTH.minusMillis(1));
-                        done.add("interrupted " + Thread.currentThread().isInterrupted());
-                    }))
-                    .isInstanceOf(LockedException.class);
+            guard.run(() -> {
+                LeaseRegistry.of(one).close();
+                leases.setDown(true);
+                time.advance(SimulatedLeases.LENGTH.minusMillis(1));
+                done.add("interrupted " + Thread.currentThread().isInterrupted());
+            });
         }
         assertThat(done).containsExactly("interrupted true");
     }
@@ -130,6 +127,24 @@ class LeaderOnlyTest {
         for (int second = 0; second < 60; second++) {
             time.advance(Duration.ofSeconds(1));
             work(two, "two");
+        }
+    }
+
+    @Test
+    void leaderWithoutADatabase_failsTheTransactionAroundItsCall() {
+        List<Runnable> atEnd = new ArrayList<>();
+        LeaseRegistry.of(one).watch(atEnd::add);
+        try (Environment.Binding bound = one.bind()) {
+            Guard guard = Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "cleaner"));
+
+            assertThatThrownBy(() -> guard.call(() -> {
+                        leases.setDown(true);
+                        return catchThrowable(() -> time.sleep(TimeUnit.SECONDS.toNanos(60)));
+                    }))
+                    .isInstanceOf(LockedException.class)
+                    .hasMessageContaining("leadership was lost while the method ran");
+        } finally {
+            atEnd.forEach(Runnable::run);
         }
     }
 }

@@ -32,18 +32,22 @@ class PoolOutageTest {
     final List<Server> servers = List.of(a, b, c);
 
     @Redundant(from = "servers")
+    @Idempotent
     Api api;
 
     @Redundant(from = "servers", ejectAfter = 0)
+    @Idempotent
     Api neverEjecting;
 
     @Redundant(from = "servers", maxAttempts = 1)
+    @Idempotent
     Api singleAttempt;
 
     class Probed {
         final List<Server> members = servers;
 
         @Redundant(from = "members", probe = "probe", ejectionTime = 300_000)
+        @Idempotent
         Api pool;
 
         void probe(Api member) {

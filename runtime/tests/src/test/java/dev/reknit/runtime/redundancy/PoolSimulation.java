@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.Environment;
@@ -49,6 +50,7 @@ final class PoolSimulation implements Runnable {
     private final Strategy strategy;
 
     @Redundant(from = "nodes", accept = "isRight", timeout = 100, ejectAfter = 2, ejectionTime = 500)
+    @Idempotent
     private Node failover;
 
     @Redundant(
@@ -58,6 +60,7 @@ final class PoolSimulation implements Runnable {
             timeout = 100,
             ejectAfter = 2,
             ejectionTime = 500)
+    @Idempotent
     private Node roundRobin;
 
     @Redundant(
@@ -67,6 +70,7 @@ final class PoolSimulation implements Runnable {
             timeout = 100,
             ejectAfter = 1,
             ejectionTime = 500)
+    @Idempotent
     private Node leastLoaded;
 
     @Redundant(
@@ -77,6 +81,7 @@ final class PoolSimulation implements Runnable {
             delay = 20,
             ejectAfter = 2,
             ejectionTime = 500)
+    @Idempotent
     private Node fastest;
 
     @Redundant(from = "nodes", strategy = Strategy.VOTE, timeout = 100, ejectAfter = 2, ejectionTime = 500)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.AllInstancesFailedException;
+import dev.reknit.Idempotent;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
@@ -51,12 +52,15 @@ class PoolTestingTest {
         final List<Node> nodes = List.of(new Named("north"), new Named("south"));
 
         @Redundant(from = "nodes")
+        @Idempotent
         Mirror mirror;
 
         @Redundant(from = "nodes", timeout = 500)
+        @Idempotent
         Mirror timed;
 
         @Redundant(from = "nodes")
+        @Idempotent
         Node probed;
     }
 

@@ -13,6 +13,7 @@ import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.Reknit;
+import dev.reknit.runtime.RepeatableAlone;
 import dev.reknit.runtime.classify.HttpFailures;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
@@ -85,9 +86,9 @@ class AwaitedRejectionsTest {
     }
 
     @Test
-    void paymentThatDelegatesToAnUndeclaredCall_failsWithoutPaying() {
-        Guard undeclared = Guard.of("undeclared", policy(Resilient.class));
-        assertThatThrownBy(() -> pay(() -> undeclared.call(this::post)))
+    void paymentThatDelegatesToAnIdempotentCall_failsWithoutPaying() {
+        Guard idempotent = Guard.of("idempotent", policy(Resilient.class), Guard.idempotent(true));
+        assertThatThrownBy(() -> pay(() -> idempotent.call(this::post)))
                 .isInstanceOf(CircuitBreakerOpenException.class);
         assertThat(posts).hasValue(0);
     }
@@ -123,6 +124,7 @@ class AwaitedRejectionsTest {
     }
 
     @Resilient
+    @Idempotent
     String audit() throws IOException {
         if (time.now().compareTo(OUTAGE) < 0) {
             throw new IOException("503");
@@ -131,6 +133,7 @@ class AwaitedRejectionsTest {
     }
 
     @Resilient(timeout = 0, callTimeout = 120_000, awaitRecovery = true)
+    @Classify(RepeatableAlone.class)
     String importItem(Callable<String> body) throws Exception {
         return body.call();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.BreakerScope;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.RetryAfter;
@@ -53,17 +54,20 @@ class FutileRetriesTest {
     }
 
     @Resilient
+    @Idempotent
     void blocking(Exception failure) throws Exception {
         attempt(failure);
     }
 
     @Resilient
+    @Idempotent
     CompletionStage<String> stage(Exception failure) {
         attempts++;
         return CompletableFuture.failedFuture(failure);
     }
 
     @Resilient(scope = BreakerScope.KEY)
+    @Idempotent
     void keyed(@Key int server, Exception failure) throws Exception {
         attempt(failure);
     }
@@ -80,7 +84,7 @@ class FutileRetriesTest {
 
     @Test
     void hundredFailedRetries_pauseThatKindOnly(VirtualTime time) {
-        Guard guard = Guard.of("futile", policy(Resilient.class));
+        Guard guard = Guard.of("futile", policy(Resilient.class), Guard.idempotent(true));
         for (Call each :
                 new Call[] {this::blocking, this::optedIn, e -> time.await(stage(e)), e -> guard.call(() -> attempt(e))
                 }) {

@@ -17,6 +17,7 @@ import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
+import dev.reknit.runtime.RepeatableAlone;
 import dev.reknit.testkit.VirtualTime;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -82,6 +83,7 @@ class GeneratedEffectsTest {
         final List<Service> members;
 
         @Redundant(from = "members")
+        @Classify(RepeatableAlone.class)
         Service undeclared;
 
         @Redundant(from = "members")
@@ -205,6 +207,9 @@ class GeneratedEffectsTest {
         private Caller guarded(Caller body, PolicySettings<?>... qualifiers) {
             List<PolicySettings<?>> policies = new ArrayList<>(List.of(qualifiers));
             policies.add(random.nextBoolean() ? policy(Retry.class) : policy(Resilient.class));
+            if (qualifiers.length == 0) {
+                policies.add(Guard.classify(RepeatableAlone.class));
+            }
             for (PolicySettings<?> each : List.of(
                     policy(CircuitBreaker.class)
                             .with(CircuitBreaker::requestVolumeThreshold, 2)

@@ -21,6 +21,7 @@ import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
+import dev.reknit.runtime.RepeatableAlone;
 import dev.reknit.testkit.VirtualTime;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -224,10 +225,12 @@ class GeneratedWholeCallsTest {
                     .with(Resilient::timeout, 1_000)
                     .with(Resilient::callTimeout, callTimeout)
                     .with(Resilient::awaitRecovery, has(Trait.AWAIT_RECOVERY));
-            List<PolicySettings<?>> policies = new ArrayList<>(List.of(Guard.configured("outer"), connectsOnce()));
+            List<PolicySettings<?>> policies = new ArrayList<>(List.of(Guard.configured("outer")));
             policies.add(has(Trait.ANSWERS) ? preset.with(Resilient::answers, Declined.class) : preset);
             if (nesting != Nesting.DELEGATE_AUDITS) {
-                policies.add(Guard.idempotent(has(Trait.IDEMPOTENT)));
+                policies.addAll(List.of(connectsOnce(), Guard.idempotent(has(Trait.IDEMPOTENT))));
+            } else {
+                policies.add(Guard.classify(RepeatableAlone.class).with(Classify::connectsOnce, true));
             }
             traits.stream().map(this::policyOf).filter(Objects::nonNull).forEach(policies::add);
             return Guard.of("outer", policies.toArray(PolicySettings<?>[]::new));

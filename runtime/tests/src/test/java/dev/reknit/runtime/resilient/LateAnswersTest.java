@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
@@ -42,6 +43,7 @@ class LateAnswersTest {
 
         @Resilient(timeout = 500, answers = Declined.class)
         @Checkpointed(skipOn = Declined.class)
+        @Idempotent
         void pay(boolean counts) throws Declined {
             decline(counts);
         }
@@ -55,12 +57,14 @@ class LateAnswersTest {
 
         @Resilient(timeout = 500, answers = Declined.class)
         @Checkpointed
+        @Idempotent
         void payOrRollBack() throws Declined {
             decline(true);
         }
 
         @Resilient(timeout = 500, answers = IllegalStateException.class)
         @Checkpointed(restoreOn = IllegalArgumentException.class)
+        @Idempotent
         void hang(boolean wraps) throws IOException {
             declines++;
             try {

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Idempotent;
 import dev.reknit.RateLimit;
 import dev.reknit.preset.Resilient;
 import dev.reknit.testkit.ReknitTest;
@@ -66,6 +67,7 @@ class LostRequestTest {
 
     @Resilient(timeout = 2_000, callTimeout = 4_000)
     @RateLimit(value = 10, maxWait = 30_000)
+    @Idempotent
     CompletableFuture<String> get() {
         CompletableFuture<String> answer = new CompletableFuture<>();
         var unused = time.schedule(

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.BreakerScope;
 import dev.reknit.Classifier;
 import dev.reknit.Classify;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitException;
@@ -137,7 +138,8 @@ class QuotaWaitsTest {
         String[] parts = setting.split("=", -1);
         Reknit.configuration().set(parts[0], parts[1]);
         Reknit.configuration().set("reknit/configs/lone/Retry/callTimeout", "4s");
-        Guard guard = Guard.of("lone", policy(Resilient.class), Guard.configured("lone"), onePermitIn(3));
+        Guard guard = Guard.of(
+                "lone", policy(Resilient.class), Guard.configured("lone"), onePermitIn(3), Guard.idempotent(true));
         for (int i = 0; i < 2; i++) {
             assertThat(guard.call(this::answer)).isEqualTo("answer");
             assertThat(time.await(guard.stage(this::answerLater))).isEqualTo("answer");
@@ -155,7 +157,11 @@ class QuotaWaitsTest {
     @Test
     void waitBeyondMaxDuration_countsForTheCallTimeout() throws Exception {
         Reknit.configuration().set("Retry/maxDuration", "500ms");
-        Guard guard = Guard.of("both", policy(Resilient.class).with(Resilient::callTimeout, 4_000), onePermitIn(2));
+        Guard guard = Guard.of(
+                "both",
+                policy(Resilient.class).with(Resilient::callTimeout, 4_000),
+                onePermitIn(2),
+                Guard.idempotent(true));
         time.await(guard.stage(this::answerLater));
         assertThatThrownBy(() -> time.await(guard.stage(CompletableFuture<String>::new)))
                 .hasCauseInstanceOf(TimeoutException.class);
@@ -197,18 +203,21 @@ class QuotaWaitsTest {
 
     @Resilient(timeout = 2_000, callTimeout = 4_000)
     @RateLimit(name = "server", value = 10, maxWait = 30_000)
+    @Idempotent
     CompletableFuture<String> getLater() {
         return answerLater();
     }
 
     @Resilient(timeout = 2_000, callTimeout = 4_000, scope = BreakerScope.KEY)
     @RateLimit(value = 10, maxWait = 30_000, scope = BreakerScope.KEY)
+    @Idempotent
     CompletableFuture<String> getFor(@Key String tenant) {
         return answerLater();
     }
 
     @Resilient(timeout = 2_000, callTimeout = 4_000)
     @RateLimit(name = "server", value = 10, maxWait = 30_000)
+    @Idempotent
     String get() throws InterruptedException {
         return answer();
     }
@@ -220,18 +229,21 @@ class QuotaWaitsTest {
 
     @Resilient(callTimeout = 1_200_000, awaitRecovery = true)
     @Classify(Quota.class)
+    @Idempotent
     int put() throws IOException {
         return store();
     }
 
     @Resilient(callTimeout = 1_200_000, awaitRecovery = true)
     @Classify(Quota.class)
+    @Idempotent
     CompletionStage<Integer> putLater() throws IOException {
         return CompletableFuture.completedFuture(store());
     }
 
     @Resilient(callTimeout = 1_200_000, awaitRecovery = true)
     @Classify(value = Quota.class, maxRetryAfter = 60_000)
+    @Idempotent
     int putWithinAMinute() throws IOException {
         return store();
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.resilient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Idempotent;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Deadline;
 import java.lang.management.ManagementFactory;
@@ -12,6 +13,7 @@ class ResilientAllocationTest {
     private static final int CALLS = 20_000;
 
     @Resilient(timeout = 600_000)
+    @Idempotent
     boolean call(boolean checks) {
         return checks && Deadline.remaining().isPresent();
     }

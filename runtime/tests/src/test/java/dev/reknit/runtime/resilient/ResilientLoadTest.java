@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
+import dev.reknit.Idempotent;
 import dev.reknit.TimeoutException;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Reknit;
@@ -33,11 +34,13 @@ class ResilientLoadTest {
     private static final int MANY = 50;
 
     @Resilient(timeout = 500, name = "server")
+    @Idempotent
     Object call(Callable<?> body) throws Exception {
         return body.call();
     }
 
     @Resilient(timeout = 500, name = "server")
+    @Idempotent
     CompletableFuture<String> send(CompletableFuture<String> response) {
         return response;
     }

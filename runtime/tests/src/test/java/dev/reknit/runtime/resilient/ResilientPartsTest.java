@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.Classify;
 import dev.reknit.Configured;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Deadline;
@@ -34,13 +35,16 @@ class ResilientPartsTest {
     @Configured("stock")
     public interface Stock {
         @Resilient
+        @Idempotent
         void plain() throws IOException;
 
         @Resilient(timeout = 5_000)
+        @Idempotent
         void timed() throws IOException;
 
         @Resilient(timeout = 300)
         @Retry(maxRetries = 1)
+        @Idempotent
         void replaced() throws IOException;
     }
 
@@ -85,7 +89,8 @@ class ResilientPartsTest {
 
     @Test
     void writtenTimeout_yieldsOnlyToAnOverride() {
-        Guard guard = Guard.of("timed", policy(Resilient.class).with(Resilient::timeout, 5_000));
+        Guard guard =
+                Guard.of("timed", policy(Resilient.class).with(Resilient::timeout, 5_000), Guard.idempotent(true));
         Reknit.configuration().set("reknit/defaults/Timeout/value", "2s");
         assertEach(5, 5_000, woven::timed, client::timed, () -> guard.call(this::fail));
         Reknit.configuration().set("Timeout/value", "1s");
@@ -97,7 +102,8 @@ class ResilientPartsTest {
         Guard guard = Guard.inOrder(
                 "replaced",
                 policy(Retry.class).with(Retry::maxRetries, 1),
-                policy(Resilient.class).with(Resilient::timeout, 300));
+                policy(Resilient.class).with(Resilient::timeout, 300),
+                Guard.idempotent(true));
         assertEach(2, 300, woven::replaced, client::replaced, () -> guard.call(this::fail));
     }
 
@@ -112,7 +118,8 @@ class ResilientPartsTest {
         for (int i = 0; i < 20; i++) {
             assertThatThrownBy(() -> send(request("GET"))).isInstanceOf(IOException.class);
         }
-        Guard other = Guard.of("other", policy(Resilient.class).with(Resilient::name, "server"));
+        Guard other =
+                Guard.of("other", policy(Resilient.class).with(Resilient::name, "server"), Guard.idempotent(true));
         assertThatThrownBy(() -> other.call(() -> "answer")).isInstanceOf(CircuitBreakerOpenException.class);
     }
 
@@ -123,13 +130,13 @@ class ResilientPartsTest {
     }
 
     @Resilient
-    <T> Object sendAny(T request) throws IOException {
+    <T extends HttpRequest> Object sendAny(T request) throws IOException {
         return fail();
     }
 
     @Test
     void requestInAGenericParameter_decidesOnRetries() {
-        assertEach(5, 5_000, () -> sendAny(request("GET")), () -> sendAny("text"));
+        assertEach(5, 5_000, () -> sendAny(request("GET")));
         assertEach(1, 5_000, () -> sendAny(request("POST")));
     }
 
@@ -146,7 +153,7 @@ class ResilientPartsTest {
     }
 
     private void assertPlain(long expectedAttempts, long expectedMillis) {
-        Guard guard = Guard.of("plain", policy(Resilient.class), Guard.configured("stock"));
+        Guard guard = Guard.of("plain", policy(Resilient.class), Guard.configured("stock"), Guard.idempotent(true));
         assertEach(expectedAttempts, expectedMillis, woven::plain, client::plain, () -> guard.call(this::fail));
     }
 

@@ -342,6 +342,7 @@ class SingleEffectTest {
         final List<Callable<String>> all = List.of(new Refusing(), () -> "second");
 
         @Redundant(from = "all")
+        @Idempotent
         Callable<String> pool;
     }
 

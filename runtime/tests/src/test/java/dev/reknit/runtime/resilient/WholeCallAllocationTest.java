@@ -3,6 +3,7 @@ package dev.reknit.runtime.resilient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.BreakerScope;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Deadline;
@@ -14,11 +15,13 @@ class WholeCallAllocationTest {
     private static final int CALLS = 20_000;
 
     @Resilient(timeout = 0, callTimeout = 600_000, awaitRecovery = true, answers = IllegalArgumentException.class)
+    @Idempotent
     boolean call(boolean checks) {
         return checks && Deadline.remaining().isPresent();
     }
 
     @Resilient(timeout = 600_000, callTimeout = 900_000, awaitRecovery = true, scope = BreakerScope.KEY)
+    @Idempotent
     void keyed(@Key String server) {}
 
     @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.BreakerScope;
 import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.Idempotent;
 import dev.reknit.Retry;
 import dev.reknit.RetryAfter;
 import dev.reknit.TimeoutException;
@@ -62,9 +63,11 @@ class WholeCallTest {
 
     public interface Remote {
         @Resilient(timeout = 5, callTimeout = 7, timeoutUnit = ChronoUnit.SECONDS, answers = NoSuchCustomer.class)
+        @Idempotent
         String handler() throws Exception;
 
         @Resilient(callTimeout = 60_000, awaitRecovery = true)
+        @Idempotent
         String batch() throws Exception;
     }
 
@@ -80,11 +83,13 @@ class WholeCallTest {
         }
 
         @Resilient(callTimeout = 7_000, answers = NoSuchCustomer.class)
+        @Idempotent
         CompletionStage<String> handlerStage() {
             return stage();
         }
 
         @Resilient(callTimeout = 60_000, awaitRecovery = true)
+        @Idempotent
         CompletionStage<String> batchStage() {
             return stage();
         }
@@ -175,7 +180,8 @@ class WholeCallTest {
         for (long timeout : new long[] {0, 5_000}) {
             Guard guard = Guard.of(
                     "short" + timeout,
-                    policy(Resilient.class).with(Resilient::timeout, timeout).with(Resilient::callTimeout, 300));
+                    policy(Resilient.class).with(Resilient::timeout, timeout).with(Resilient::callTimeout, 300),
+                    Guard.idempotent(true));
             Duration start = time.now();
             assertThatThrownBy(() -> guard.call(this::blocking)).isInstanceOf(TimeoutException.class);
             assertThat(time.now().minus(start)).isEqualTo(ofMillis(300));
@@ -185,7 +191,7 @@ class WholeCallTest {
     @Test
     void maxDuration_stillLetsTheLastAttemptFinish() {
         Reknit.configuration().set("Retry/maxDuration", "6s");
-        Guard unlimited = Guard.of("unlimited", policy(Resilient.class));
+        Guard unlimited = Guard.of("unlimited", policy(Resilient.class), Guard.idempotent(true));
         assertThatThrownBy(() -> unlimited.call(this::blocking)).isInstanceOf(TimeoutException.class);
         assertThat(time.now()).isBetween(ofSeconds(10), ofMillis(10_200));
 
@@ -201,7 +207,8 @@ class WholeCallTest {
                 policy(Resilient.class)
                         .with(Resilient::scope, BreakerScope.KEY)
                         .with(Resilient::callTimeout, 60_000)
-                        .with(Resilient::awaitRecovery, true));
+                        .with(Resilient::awaitRecovery, true),
+                Guard.idempotent(true));
         downUntil(ofSeconds(1_000));
         var sameServer = guard.stage("up", this::stage).toCompletableFuture();
         var otherServer = guard.stage("down", this::stage).toCompletableFuture();
@@ -216,7 +223,10 @@ class WholeCallTest {
 
     @Test
     void awaitRecoveryWithoutLimit_isRejected() {
-        assertThatThrownBy(() -> Guard.of("endless", policy(Resilient.class).with(Resilient::awaitRecovery, true))
+        assertThatThrownBy(() -> Guard.of(
+                                "endless",
+                                policy(Resilient.class).with(Resilient::awaitRecovery, true),
+                                Guard.idempotent(true))
                         .call(() -> "answer"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("callTimeout");
@@ -224,7 +234,11 @@ class WholeCallTest {
 
     @Test
     void retryThatDropsAnAttribute_isReported() {
-        Guard.of("dropped", policy(Resilient.class).with(Resilient::callTimeout, 300), policy(Retry.class))
+        Guard.of(
+                        "dropped",
+                        policy(Resilient.class).with(Resilient::callTimeout, 300),
+                        policy(Retry.class),
+                        Guard.idempotent(true))
                 .call(() -> "answer");
         assertThat(events.only(Event.PolicyWithoutEffect.class).reason()).startsWith("callTimeout");
     }
@@ -233,10 +247,12 @@ class WholeCallTest {
     void copiedAnnotation_defaultsAreNotReportedAsDropped() throws Exception {
         interface Plain {
             @Resilient
+            @Idempotent
             String call();
         }
         Resilient written = Plain.class.getMethod("call").getAnnotation(Resilient.class);
-        Guard.of("copied", policy(written), policy(Retry.class)).call(() -> "answer");
+        Guard.of("copied", policy(written), policy(Retry.class), Guard.idempotent(true))
+                .call(() -> "answer");
         assertThat(events.of(Event.PolicyWithoutEffect.class)).isEmpty();
     }
 
@@ -268,7 +284,10 @@ class WholeCallTest {
             Reknit.configuration().set("reknit/configs/remote/Retry/answers", NoSuchCustomer.class.getName());
         }
         Guard guard = Guard.of(
-                "remote", form == Form.SETTINGS ? policy(Resilient.class) : declared, Guard.configured("remote"));
+                "remote",
+                form == Form.SETTINGS ? policy(Resilient.class) : declared,
+                Guard.configured("remote"),
+                Guard.idempotent(true));
         return switch (form) {
             case WOVEN -> batch ? woven::batch : woven::handler;
             case WOVEN_STAGE -> () -> await(batch ? woven.batchStage() : woven.handlerStage());

@@ -67,7 +67,11 @@ class ArgumentsTest {
     @Retry(jitter = 0)
     @Idempotent
     CompletableFuture<String> mixed(
-            InputStream absent, Reader text, ByteBuffer data, InputStream bytes, List<CompletableFuture<String>> sent)
+            InputStream absent,
+            InputStream text,
+            ByteBuffer data,
+            InputStream bytes,
+            List<CompletableFuture<String>> sent)
             throws IOException {
         String read = "" + (char) text.read() + (char) data.get() + (char) bytes.read();
         CompletableFuture<String> answer = new CompletableFuture<>();
@@ -83,7 +87,7 @@ class ArgumentsTest {
     @Test
     @ReknitTest
     void pendingAttemptFails_eachArgumentReturnsToItsOwnPosition() throws IOException {
-        Reader text = new StringReader("-a");
+        InputStream text = new ByteArrayInputStream(new byte[] {'-', 'a'});
         InputStream bytes = new ByteArrayInputStream(new byte[] {'-', '-', 'c', '-', '-'});
         assertThat(text.skip(1) + bytes.skip(2)).isEqualTo(3);
         List<CompletableFuture<String>> sent = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Classify;
 import dev.reknit.Fallback;
 import dev.reknit.Hedge;
 import dev.reknit.Idempotent;
@@ -19,6 +20,7 @@ import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.Reknit;
+import dev.reknit.runtime.RepeatableAlone;
 import dev.reknit.runtime.event.Event.AttemptFailed;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
@@ -74,6 +76,7 @@ class RepeatAfterConflictTest {
         final List<Member> members = List.of(Runnable::run, Runnable::run);
 
         @Redundant(from = "members", ejectAfter = 0)
+        @Classify(RepeatableAlone.class)
         Member pool;
 
         public static void main(String[] arguments) {

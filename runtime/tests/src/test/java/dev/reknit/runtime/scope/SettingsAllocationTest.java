@@ -111,12 +111,14 @@ class SettingsAllocationTest {
     }
 
     @Resilient(timeout = 160_000)
+    @Idempotent
     String resilient(String key) {
         return key;
     }
 
     @Resilient(timeout = 160_000, scope = BreakerScope.KEY)
     @RateLimit(value = PERMITS, scope = BreakerScope.KEY)
+    @Idempotent
     String keyed(@Key String key) {
         return key;
     }

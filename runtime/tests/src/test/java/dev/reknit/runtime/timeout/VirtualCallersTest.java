@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.reknit.Hedge;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
@@ -48,6 +49,7 @@ class VirtualCallersTest {
                 Thread::currentThread);
 
         @Redundant(from = "sources", timeout = 100_000)
+        @Idempotent
         Source source;
 
         @Timeout(value = 100_000, mode = TimeoutMode.ABANDON)

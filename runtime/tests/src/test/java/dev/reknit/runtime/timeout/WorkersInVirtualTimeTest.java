@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Hedge;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
@@ -74,6 +75,7 @@ class WorkersInVirtualTimeTest {
         final List<Callable<Integer>> all = List.of(() -> answer(5_000), () -> answer(30));
 
         @Redundant(from = "all", timeout = 100)
+        @Idempotent
         Callable<Integer> pool;
 
         int answer(int millis) throws InterruptedException {

@@ -1,5 +1,6 @@
 package dev.reknit.samples.loadbalancer;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import java.io.IOException;
@@ -11,6 +12,7 @@ final class Shop {
 
     @Redundant(from = "servers", timeout = 2_000, ejectAfter = 2, ejectionTime = 1_000, maxEjectionTime = 2_000)
     @SuppressWarnings("NullAway.Init") // filled by Reknit
+    @Idempotent
     private Prices first;
 
     @Redundant(

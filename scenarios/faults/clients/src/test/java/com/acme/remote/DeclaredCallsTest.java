@@ -104,15 +104,15 @@ class DeclaredCallsTest {
             this.vendor = new VendorClient(rest, uri);
         }
 
-        String getHelper() {
+        private String getHelper() {
             return rest.get().uri(uri).retrieve().body(String.class);
         }
 
-        String postHelper() {
+        private String postHelper() {
             return rest.post().uri(uri).retrieve().body(String.class);
         }
 
-        String token() {
+        private String token() {
             token = token.isEmpty() ? postHelper() : token;
             return token;
         }
@@ -145,7 +145,7 @@ class DeclaredCallsTest {
 
         @Override
         public String helper() throws Exception {
-            return getHelper();
+            return super.getHelper();
         }
 
         @Override
@@ -179,7 +179,11 @@ class DeclaredCallsTest {
 
         @Override
         public String cachedToken() throws Exception {
-            return rest.get().uri(uri).header("X-Token", token()).retrieve().body(String.class);
+            return rest.get()
+                    .uri(uri)
+                    .header("X-Token", super.token())
+                    .retrieve()
+                    .body(String.class);
         }
 
         @Override
@@ -191,7 +195,7 @@ class DeclaredCallsTest {
 
         @Override
         public String otherThread() throws Exception {
-            return CompletableFuture.supplyAsync(this::getHelper).join();
+            return CompletableFuture.supplyAsync(super::getHelper).join();
         }
     }
 
@@ -210,7 +214,7 @@ class DeclaredCallsTest {
 
         @Override
         public String helper() throws Exception {
-            return postHelper();
+            return super.postHelper();
         }
 
         @Override
@@ -244,7 +248,11 @@ class DeclaredCallsTest {
 
         @Override
         public String cachedToken() throws Exception {
-            return rest.post().uri(uri).header("X-Token", token()).retrieve().body(String.class);
+            return rest.post()
+                    .uri(uri)
+                    .header("X-Token", super.token())
+                    .retrieve()
+                    .body(String.class);
         }
 
         @Override
@@ -256,7 +264,7 @@ class DeclaredCallsTest {
 
         @Override
         public String otherThread() throws Exception {
-            return CompletableFuture.supplyAsync(this::postHelper).join();
+            return CompletableFuture.supplyAsync(super::postHelper).join();
         }
     }
 

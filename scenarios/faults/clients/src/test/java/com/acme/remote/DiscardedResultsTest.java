@@ -7,6 +7,7 @@ import dev.reknit.AllInstancesFailedException;
 import dev.reknit.Classify;
 import dev.reknit.Fallback;
 import dev.reknit.Hedge;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.ResultRejectedException;
 import dev.reknit.Retry;
@@ -49,6 +50,7 @@ class DiscardedResultsTest {
         List<Supplier<Handle>> all;
 
         @Redundant(from = "all", accept = "isUsable")
+        @Idempotent
         Supplier<Handle> pool;
 
         @Redundant(from = "all", strategy = Strategy.VOTE, agree = "areAlike")

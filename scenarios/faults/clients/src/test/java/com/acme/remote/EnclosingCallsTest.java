@@ -4,6 +4,7 @@ import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Classifier;
 import dev.reknit.Classify;
 import dev.reknit.Hedge;
 import dev.reknit.Idempotent;
@@ -19,6 +20,7 @@ import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,6 +139,7 @@ class EnclosingCallsTest {
         List<Callable<String>> members;
 
         @Redundant(from = "members")
+        @Classify(RepeatableAlone.class)
         Callable<String> plain;
 
         @Redundant(from = "members")
@@ -295,5 +298,13 @@ class EnclosingCallsTest {
         response.complete("paid");
         assertThat(result).isCompletedWithValue("paid");
         assertThat(payments.charges).hasValue(1);
+    }
+
+    /** Lets the calls within a call decide whether it is repeated, which a declaration would not. */
+    static final class RepeatableAlone implements Classifier {
+        @Override
+        public boolean isIdempotent(Method method, List<Object> arguments) {
+            return true;
+        }
     }
 }

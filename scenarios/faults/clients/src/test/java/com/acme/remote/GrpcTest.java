@@ -10,6 +10,7 @@ import dev.reknit.Classify;
 import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.Verdict;
 import dev.reknit.runtime.classify.GrpcFailures;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.RecordedEvents;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -262,5 +264,19 @@ class GrpcTest {
             assertThatThrownBy(client.orders::get).isInstanceOf(StatusRuntimeException.class);
             assertThat(requests).hasValue(2);
         }
+    }
+
+    @Test
+    void unknownStatus_isTransientOnlyForAClosedConnection() {
+        GrpcFailures classifier = new GrpcFailures();
+
+        assertThat(classifier.classify(Status.UNKNOWN
+                        .withDescription("channel closed")
+                        .withCause(new ClosedChannelException())
+                        .asRuntimeException()))
+                .isEqualTo(Verdict.TRANSIENT);
+        assertThat(classifier.classify(
+                        Status.UNKNOWN.withDescription("channel closed").asRuntimeException()))
+                .isEqualTo(Verdict.PERMANENT);
     }
 }

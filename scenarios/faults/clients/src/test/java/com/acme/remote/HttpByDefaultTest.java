@@ -13,6 +13,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.TimeoutException;
 import dev.reknit.preset.Resilient;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
@@ -20,7 +21,12 @@ import feign.Feign;
 import feign.FeignException;
 import feign.RequestLine;
 import feign.Retryer;
+import jakarta.ws.rs.WebApplicationException;
+import jakarta.ws.rs.client.Client;
+import jakarta.ws.rs.client.ClientBuilder;
+import jakarta.ws.rs.core.Response;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -29,6 +35,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -37,8 +45,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.web.client.HttpClientErrorException;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/** {@code @Resilient} and pools understand HTTP without a classifier, and treat all other calls as before. */
+/** {@code @Resilient} and pools understand HTTP without a classifier. Any other call needs a declaration. */
 @ReknitTest
 @Tag("integration")
 class HttpByDefaultTest {
@@ -89,6 +99,7 @@ class HttpByDefaultTest {
 
         /** Stands for the call of a vendor's client, or any other whose code the build does not see. */
         @Resilient
+        @Idempotent
         <T> T call(Callable<T> client) throws Exception {
             return client.call();
         }
@@ -204,19 +215,90 @@ class HttpByDefaultTest {
         assertThat(backend.requests).hasValue(3);
     }
 
-    @ParameterizedTest
-    @CsvSource({"GET,200", "POST,503"})
-    void onlyTheResponseShowsTheMethod_responseDecides(String method, int status) throws Exception {
-        Callable<HttpResponse<String>> send =
-                () -> Backend.CLIENT.send(backend.request(method), BodyHandlers.ofString());
-        backend.answer(503, 200);
-        assertThat(fetch.call(send).statusCode()).isEqualTo(status);
+    @Resilient
+    interface Vendor {
+        String charge();
+    }
 
+    @Test
+    void guardOrClientWithoutADeclaration_isRejectedWhenItIsCreated() {
+        assertThatThrownBy(() -> Guard.of("pay", Guard.policy(Resilient.class)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("Guard.idempotent(false)");
+        assertThatThrownBy(() -> Guard.client(Vendor.class, (Vendor) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {Vendor.class}, (proxy, method, arguments) -> "")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("charge()", "@Idempotent(false)");
+    }
+
+    @Test
+    void settingAddsRetriesToAnUndeclaredCall_callIsSentOnce() {
+        String key = getClass().getName() + "/later/Retry/maxRetries";
+        Environment.current().configuration().set(key, "0");
+        Guard guard = Guard.of("later", Guard.policy(Resilient.class));
+        Environment.current().configuration().set(key, "3");
+        backend.answer(Backend.DROP);
+
+        assertThatThrownBy(
+                        () -> guard.call(() -> Backend.CLIENT.send(backend.request("POST"), BodyHandlers.ofString())))
+                .isInstanceOf(IOException.class);
+        assertThat(backend.requests).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"402,1", "404,1", "503,5"})
+    void statusOfJakartaRest_decides(int status, int requests) throws Exception {
+        try (Client client = ClientBuilder.newClient()) {
+            backend.answer(status);
+            assertThatThrownBy(() -> fetch.call(
+                            () -> client.target(backend.uri).request().get(String.class)))
+                    .isInstanceOf(WebApplicationException.class);
+            assertThat(backend.requests).hasValue(requests);
+
+            backend.answer(status);
+            try (Response last =
+                    fetch.call(() -> client.target(backend.uri).request().get())) {
+                assertThat(last.readEntity(String.class)).isEqualTo("ok");
+            }
+            assertThat(backend.requests).hasValue(requests);
+        }
+    }
+
+    @Test
+    void retriedResponseWithAPublisher_freesItsConnection() throws Exception {
+        List<String> signals = new CopyOnWriteArrayList<>();
+        Flow.Publisher<Object> body = subscriber -> subscriber.onSubscribe(new Flow.Subscription() {
+            @Override
+            public void request(long count) {
+                signals.add("request");
+            }
+
+            @Override
+            public void cancel() {
+                signals.add("cancel");
+            }
+        });
         backend.answer(503, 200);
-        assertThat(Guard.of("fetch", Guard.policy(Resilient.class))
-                        .call(send::call)
-                        .statusCode())
-                .isEqualTo(status);
+
+        fetch.call(
+                () -> Backend.CLIENT.send(backend.request("GET"), any -> HttpResponse.BodySubscribers.replacing(body)));
+
+        assertThat(signals).containsExactly("cancel");
+    }
+
+    @Test
+    void requestTimeoutOfAws_isRetried() {
+        assertThatThrownBy(() -> fetch.call(() -> {
+                    fetch.sent++;
+                    throw AwsServiceException.builder()
+                            .statusCode(400)
+                            .awsErrorDetails(AwsErrorDetails.builder()
+                                    .errorCode("RequestTimeout")
+                                    .build())
+                            .build();
+                }))
+                .isInstanceOf(AwsServiceException.class);
+        assertThat(fetch.sent).isEqualTo(5);
     }
 
     @Test

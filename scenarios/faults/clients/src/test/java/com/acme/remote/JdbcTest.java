@@ -49,9 +49,11 @@ class JdbcTest {
         final List<? extends DataSource> all;
 
         @Redundant(from = "all", timeout = 1000)
+        @Idempotent
         DataSource timed;
 
         @Redundant(from = "all", probe = "isUp")
+        @Idempotent
         DataSource probed;
 
         Database(List<? extends DataSource> all) {

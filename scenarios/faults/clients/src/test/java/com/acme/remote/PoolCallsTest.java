@@ -117,27 +117,35 @@ class PoolCallsTest {
         final List<Node> all;
 
         @Redundant(from = "all")
+        @Idempotent
         Api api;
 
         @Redundant(from = "all", timeout = 300)
+        @Idempotent
         Api timed;
 
         @Redundant(from = "all", timeout = 1500, failOn = ConnectException.class, skipOn = TimeoutException.class)
+        @Idempotent
         Api strict;
 
         @Redundant(from = "all", skipOn = NoSuchCustomer.class)
+        @Idempotent
         Api skipping;
 
         @Redundant(from = "all", rethrow = true)
+        @Idempotent
         Api rethrowing;
 
         @Redundant(from = "all", maxAttempts = 3)
+        @Idempotent
         Api limited;
 
         @Redundant(from = "all", budget = "api", budgetRatio = 0.1, budgetFloor = 0)
+        @Idempotent
         Api budgeted;
 
         @Redundant(from = "all", failBack = false, ejectAfter = 1)
+        @Idempotent
         Api sticky;
 
         @Redundant(from = "all", strategy = Strategy.VOTE)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.AllInstancesFailedException;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
@@ -104,9 +105,11 @@ class PoolMembersTest {
         final Iterable<Api> all;
 
         @Redundant(from = "all")
+        @Idempotent
         Api api;
 
         @Redundant(from = "all", id = "region")
+        @Idempotent
         Api named;
 
         Service(Iterable<Api> all) {
@@ -123,6 +126,7 @@ class PoolMembersTest {
         final Iterable<Api> all;
 
         @Redundant(from = "all", probe = "isReady")
+        @Idempotent
         Api probed;
 
         ProbedService(Iterable<Api> all) {

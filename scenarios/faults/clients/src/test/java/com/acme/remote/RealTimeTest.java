@@ -48,13 +48,16 @@ class RealTimeTest {
         final Iterable<? extends Api> all;
 
         @Redundant(from = "all", ejectAfter = 1, ejectionTime = 300_000)
+        @Idempotent
         Api failover;
 
         @Redundant(from = "members", ejectAfter = 1, ejectionTime = 300_000, strategy = Strategy.ROUND_ROBIN)
         @Classify(failIf = "isEmpty")
+        @Idempotent
         Api roundRobin;
 
         @Redundant(from = "all", ejectAfter = 1, ejectionTime = 300_000, strategy = Strategy.LEAST_LOADED)
+        @Idempotent
         Api leastLoaded;
 
         Service(Iterable<? extends Api> all) {
@@ -87,6 +90,7 @@ class RealTimeTest {
         }
 
         @Resilient
+        @Idempotent
         Object resilient(Object result) {
             return result;
         }

@@ -16,14 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The build asks for a declaration for each way in which the real clients send a request. */
+/** The build asks for a declaration where the arguments do not show the request of a real client. */
 @Tag("integration")
 class SendingCallsTest {
     private static final String IMPORTS = """
             import dev.reknit.*;
             import org.springframework.web.client.*;
-            import org.springframework.web.reactive.function.client.*;
-            import org.apache.hc.client5.http.impl.async.*;
             import reactor.core.publisher.Mono;
             """;
 
@@ -35,36 +33,12 @@ class SendingCallsTest {
         assertThat(refused("""
                         @dev.reknit.preset.Resilient
                         class Calls {
-                            interface Api { @retrofit2.http.GET("/") retrofit2.Call<String> list(); }
                             void headers(RestClient.RequestHeadersSpec<?> spec) { spec.retrieve(); }
-                            void body(RestClient.RequestBodyUriSpec spec) { spec.exchange((request, response) -> 1); }
-                            void response(RestClient.ResponseSpec spec) { spec.toBodilessEntity(); }
-                            void reactive(WebClient.RequestBodySpec spec) { spec.retrieve(); }
-                            void function(ExchangeFunction function) { function.exchange(null); }
-                            void connection(java.net.URLConnection to) throws Exception { to.getOutputStream(); }
-                            void okHttp(okhttp3.OkHttpClient client) { client.newCall(null); }
-                            void retrofit(java.util.List<retrofit2.Call<?>> calls) throws Exception { calls.get(0).execute(); }
-                            void feign(feign.Client client) throws Exception { client.execute(null, null); }
-                            void apache(CloseableHttpAsyncClient client) { client.execute(null, null); }
-
-                            void annotated(Api api) throws Exception { api.list().execute(); }
+                            void vendor(software.amazon.awssdk.services.s3.S3Client s3) { s3.listBuckets(); }
                             void shown(retrofit2.Call<?> call) throws Exception { call.clone().execute(); }
-                            void read(java.net.URL url) throws Exception { url.openConnection().getInputStream(); }
-                            void configured(okhttp3.OkHttpClient client) { client.readTimeoutMillis(); }
                             @Idempotent void declared(RestClient.RequestHeadersSpec<?> spec) { spec.retrieve(); }
                         }
-                        """))
-                .containsExactly(
-                        "headers",
-                        "body",
-                        "response",
-                        "reactive",
-                        "function",
-                        "connection",
-                        "okHttp",
-                        "retrofit",
-                        "feign",
-                        "apache");
+                        """)).containsExactly("headers", "vendor");
     }
 
     @Test

@@ -52,7 +52,7 @@ record Combination(State state, Kind kind, Timing timing, Results results, Stand
         RETRY("@Retry(maxRetries = 2)"),
         TIMEOUT("@Timeout(5_000)"),
         RETRY_AND_TIMEOUT("@Retry(maxRetries = 2) @Timeout(5_000)"),
-        RESILIENT("@Resilient");
+        RESILIENT("@Resilient @Idempotent");
 
         final String annotations;
 

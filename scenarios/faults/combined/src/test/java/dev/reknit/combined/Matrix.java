@@ -25,8 +25,7 @@ import java.util.stream.Collectors;
  */
 final class Matrix {
     /** The warnings that say that a state annotation does not cover a method. */
-    private static final Set<String> WARNINGS =
-            Set.of("ANNOTATION_NOT_APPLIED", "METHOD_DEFERS_WORK", "FAILED_RESULT_COMMITTED", "WRITE_NOT_COVERED");
+    private static final Set<String> WARNINGS = Set.of("ANNOTATION_NOT_APPLIED", "METHOD_DEFERS_WORK");
 
     private enum Verdict {
         MEETS_THE_STANDARD,

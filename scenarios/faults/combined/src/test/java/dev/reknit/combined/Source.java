@@ -31,6 +31,7 @@ final class Source {
             public class Pool implements Subject.Call {
                 private final List<Subject.Call> members;
                 @Redundant(from = "members", strategy = Strategy.FAILOVER)
+                @Idempotent
                 private Subject.Call member;
 
                 public Pool(List<Subject.Call> members) { this.members = members; }

@@ -3,13 +3,12 @@ package dev.reknit.combined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.weaver.check.Problem;
-import dev.reknit.weaver.project.BuildTool;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The edges of the warnings about policies and state, which the generated combinations do not reach. */
+/** The edges of the errors and warnings about policies and state, which the generated combinations do not reach. */
 class WarningsTest {
     private static final String SOURCE = """
             package generated;
@@ -35,6 +34,7 @@ class WarningsTest {
                 @Checkpointed(readOnly = true) Mono<Integer> declaredQuery() { return Mono.just(orders.size()); }
                 Mono<Integer> delegating() { return Mono.just(1).doOnNext(n -> credit()); }
                 @Journaled Flow.Publisher<Integer> unguardedPublisher() { return null; }
+                @Journaled @Retry Mono<Integer> retriedPublisher() { return null; }
 
                 @Journaled @Fallback(fallbackMethod = "text") @Classify(failIf = "isOutage")
                 String exceptionsOnly() { return ""; }
@@ -66,34 +66,15 @@ class WarningsTest {
             """;
 
     @Test
-    void warnings_nameTheMethodsAtFault_andFailNoStrictBuild(@TempDir Path folder) throws Exception {
+    void problems_nameTheMethodsAtFault(@TempDir Path folder) throws Exception {
         try (Batch batch = Batch.of(Map.of("Shop", SOURCE), folder)) {
             assertThat(batch.problems(Problem.Severity.WARNING))
                     .extracting(each -> each.member() + " " + each.code())
+                    .containsExactly("unguardedPublisher() METHOD_DEFERS_WORK");
+            assertThat(batch.problems(Problem.Severity.ERROR))
+                    .extracting(Problem::member)
                     .containsExactlyInAnyOrder(
-                            "unguardedPublisher() METHOD_DEFERS_WORK",
-                            "ownClassifier() FAILED_RESULT_COMMITTED",
-                            "response() FAILED_RESULT_COMMITTED",
-                            "part() WRITE_NOT_COVERED",
-                            "element() WRITE_NOT_COVERED",
-                            "abandoned() WRITE_NOT_COVERED");
-            assertThat(batch.project().check(Batch.OPTIONS, new SilentTool())).hasSize(6);
-        }
-    }
-
-    private static final class SilentTool implements BuildTool {
-        @Override
-        public void warn(String line) {}
-
-        @Override
-        public void error(String line) {}
-
-        @Override
-        public void debug(String line, Throwable cause) {}
-
-        @Override
-        public String howToAdd(String artifact) {
-            return artifact;
+                            "recordsDeclines()", "part()", "element()", "abandoned()", "retriedPublisher()");
         }
     }
 }

@@ -52,6 +52,7 @@ final class Project {
     private final List<String> declared = new ArrayList<>();
     private final List<String> options = new ArrayList<>();
     private String codecs = "";
+    private String settings = "";
     private String log = "";
     private boolean isVerified = true;
     private boolean isByPackage;
@@ -66,6 +67,12 @@ final class Project {
     /** Registers a codec of the next module as a service. */
     Project codec(String name) {
         codecs += name + "\n";
+        return this;
+    }
+
+    /** Sets the text of the {@code reknit.properties} that the builds of later modules see. */
+    Project settings(String text) {
+        settings = text;
         return this;
     }
 
@@ -128,6 +135,9 @@ final class Project {
         if (!codecs.isEmpty()) {
             Files.createDirectories(classes.resolve(CODECS).getParent());
             Files.writeString(classes.resolve(CODECS), codecs);
+        }
+        if (!settings.isEmpty()) {
+            Files.writeString(classes.resolve("reknit.properties"), settings);
         }
         if (way == Way.BUILD) {
             files.putAll(weave(files, classes, isState));

@@ -35,7 +35,8 @@ class SilentFaultWarningsTest {
             }
             @Checkpointed(recoverFinals = true) public class Desk {
                 %s private final List<Carrier> carriers = new ArrayList<>();
-                @Redundant(from = "carriers") private Carrier carrier;
+                @Redundant(from = "carriers")
+                @Idempotent private Carrier carrier;
                 private Unit unit;
                 private Nothing nothing;
                 private Invoice invoice;
@@ -88,7 +89,8 @@ class SilentFaultWarningsTest {
                 class RolledBack extends Base {
                     int n;
                     List<Service> services;
-                    @Redundant(from = "services") Service service;
+                    @Redundant(from = "services")
+                    @Idempotent Service service;
                     @Checkpointed void run() { n++; }
                 }
                 class Route { List<Carrier> stops; @Redundant(from = "stops") Carrier next; }
@@ -104,12 +106,18 @@ class SilentFaultWarningsTest {
                     List<Van> created() { return addresses.stream().map(each -> new Van()).toList(); }
                     List<Carrier> marked() { return marked; }
                     @Journaled void hire() { listed.add(new Van()); List.of(1).forEach(each -> vans.add(new Van())); }
-                    @Redundant(from = "listed") private Carrier byField;
-                    @Redundant(from = "fleet") private Carrier byGetter;
-                    @Redundant(from = "created") private Carrier a;
-                    @Redundant(from = "marked") private Carrier b;
-                    @Redundant(from = "declared") private Carrier c;
-                    @Redundant(from = "CONSTANT") private Carrier d;
+                    @Redundant(from = "listed")
+                    @Idempotent private Carrier byField;
+                    @Redundant(from = "fleet")
+                    @Idempotent private Carrier byGetter;
+                    @Redundant(from = "created")
+                    @Idempotent private Carrier a;
+                    @Redundant(from = "marked")
+                    @Idempotent private Carrier b;
+                    @Redundant(from = "declared")
+                    @Idempotent private Carrier c;
+                    @Redundant(from = "CONSTANT")
+                    @Idempotent private Carrier d;
                 }""",
                         "reknit/ephemeral = com.acme.Desk.declared"))
                 .containsExactlyInAnyOrder(
@@ -135,7 +143,8 @@ class SilentFaultWarningsTest {
                 class Van implements Carrier { final Object socket = new java.net.Socket(); public void book() {} }
                 @Checkpointed public class Desk {
                     private final List<Carrier> carriers = new ArrayList<>(List.of(new Van()));
-                    @Redundant(from = "carriers") private Carrier carrier;
+                    @Redundant(from = "carriers")
+                    @Idempotent private Carrier carrier;
                     private int booked;
                     @Journaled void book() { System.out.println("ran"); booked++; }
                     @Journaled void dismiss() { carriers.clear(); }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Idempotent;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.LeaderOnly;
@@ -58,6 +59,7 @@ class AlertsTest {
         final List<Runnable> servers = List.of(() -> request(0), () -> request(1), () -> request(2));
 
         @Redundant(from = "servers")
+        @Idempotent
         Runnable pool;
 
         int serversDown;

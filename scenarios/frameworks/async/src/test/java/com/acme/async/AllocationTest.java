@@ -67,7 +67,7 @@ class AllocationTest {
     @Test
     void guardOfAConstant_staysOnTheFastPath() {
         Guard retried = Guard.of("retried", Guard.policy(Retry.class));
-        Guard resilient = Guard.of("resilient", Guard.policy(Resilient.class));
+        Guard resilient = Guard.of("resilient", Guard.policy(Resilient.class), Guard.idempotent(true));
 
         assertThat(bytes(() -> Publishers.guard(retried, CONSTANT))).isLessThan(500);
         assertThat(bytes(() -> Publishers.guard(resilient, CONSTANT))).isLessThan(500);

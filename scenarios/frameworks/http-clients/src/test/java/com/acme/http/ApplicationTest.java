@@ -189,7 +189,8 @@ class ApplicationTest {
                 "caller",
                 Guard.policy(Resilient.class),
                 Guard.policy(Retry.class).with(Retry::maxRetries, 4).with(Retry::jitter, 0L),
-                Guard.policy(Fallback.class).answer(Fallback::fallbackMethod, failure -> "cached"));
+                Guard.policy(Fallback.class).answer(Fallback::fallbackMethod, failure -> "cached"),
+                Guard.idempotent(true));
 
         assertThat(caller.call(() -> client.get(server.url("/503/get")))).isEqualTo("cached");
         assertThat(caller.call(() -> client.send(POST, server.url("/503/post"), "order")))

@@ -118,7 +118,6 @@ class ReferenceTest {
             keys of a circuit breaker             | runtime.circuitbreaker.BreakerGroup.MAX_KEYS
             permits of a rolling rate limit       | runtime.ratelimit.RateLimitNumbers.MAX_ROLLING
             abandoned attempts that are still     | runtime.time.WorkerPool.DEFAULT_MAX
-            bytes that a retry rewinds            | runtime.input.Position.MAX_KEPT
             characters in a lock name             | runtime.lock.LockNumbers.LONGEST_NAME
             characters in a lock key              | runtime.scope.Keys.MAX_LENGTH
             bytes in a journal segment            | runtime.store.LogSettings.LARGEST_SEGMENT

@@ -55,18 +55,22 @@ final class Pools {
 
     @Redundant(from = "members")
     @Classify(failIf = "isBusy")
+    @Idempotent
     private Api failover;
 
     @Redundant(from = "members", strategy = Strategy.ROUND_ROBIN)
     @Classify(failIf = "isBusy")
+    @Idempotent
     private Api roundRobin;
 
     @Redundant(from = "members", strategy = Strategy.LEAST_LOADED)
     @Classify(failIf = "isBusy")
+    @Idempotent
     private Api leastLoaded;
 
     @Redundant(from = "members", strategy = Strategy.FASTEST)
     @Classify(failIf = "isBusy")
+    @Idempotent
     private Api fastest;
 
     @Redundant(from = "members", strategy = Strategy.VOTE, delay = 0)
@@ -75,6 +79,7 @@ final class Pools {
 
     @Redundant(from = "members", timeout = 500)
     @Classify(failIf = "isBusy")
+    @Idempotent
     private Api timed;
 
     @Redundant(from = "members", timeout = 500)

@@ -1,5 +1,6 @@
 package com.acme.modifiers;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class Probed {
 
     @Redundant(from = "servers")
     @SuppressWarnings("NullAway.Init") // set by Reknit
+    @Idempotent
     private Server server;
 
     public Probed(List<Server> servers) {

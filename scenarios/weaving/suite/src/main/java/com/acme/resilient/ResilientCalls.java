@@ -27,6 +27,7 @@ public class ResilientCalls {
 
     /** Has the annotation for its subclasses. */
     @Resilient(timeout = 600_000)
+    @Idempotent
     public static class Base {}
 
     /** Inherits the annotation. */
@@ -37,21 +38,25 @@ public class ResilientCalls {
     }
 
     @Resilient(timeout = 600_000)
+    @Idempotent
     public String blocking(Supplier<String> body) {
         return body.get();
     }
 
     @Resilient(timeout = 600_000)
+    @Idempotent
     public CompletableFuture<String> stage(Supplier<String> body) {
         return CompletableFuture.supplyAsync(body, Runnable::run);
     }
 
     @Resilient(timeout = 600_000)
+    @Idempotent
     public Mono<String> publisher(Supplier<String> body) {
         return Mono.fromSupplier(body);
     }
 
     @Remote(timeout = 600_000)
+    @Idempotent
     public String composed(Supplier<String> body) {
         return body.get();
     }
@@ -63,6 +68,7 @@ public class ResilientCalls {
 
     @Resilient(timeout = 600_000)
     @Own.Resilient
+    @Idempotent
     public String replaced(Supplier<String> body) {
         return body.get();
     }

@@ -25,6 +25,7 @@ final class Prices {
 
     @Redundant(from = "nodes")
     @SuppressWarnings("NullAway.Init") // set by woven code
+    @Idempotent
     private Node node;
 
     interface Node {

@@ -14,6 +14,13 @@ import net.bytebuddy.jar.asm.Type;
 /** Validates uses of {@link dev.reknit.Fallback}. */
 public final class FallbackCheck implements Check {
     private static final String NO_HANDLER = "dev/reknit/Fallback$None";
+    private static final List<String> CACHES = List.of(
+            "org/springframework/cache/annotation/Cacheable",
+            "org/springframework/cache/annotation/CachePut",
+            "javax/cache/annotation/CacheResult",
+            "io/quarkus/cache/CacheResult",
+            "io/micronaut/cache/annotation/Cacheable",
+            "io/micronaut/cache/annotation/CachePut");
 
     @Override
     public void check(AnnotationUse annotationUse, Problems problems) {
@@ -42,6 +49,23 @@ public final class FallbackCheck implements Check {
                     annotationUse.declaration(), "specifies no fallback; set fallbackMethod, value or lastKnownGood");
         }
         checkLastKnownGood(annotationUse, problems);
+        checkCaches(annotationUse, problems);
+    }
+
+    /** Rejects a container's cache around the method. Only the starter keeps a fallback's result out of one. */
+    private static void checkCaches(AnnotationUse annotationUse, Problems problems) {
+        for (String each : CACHES) {
+            String descriptor = "L" + each + ";";
+            if ((annotationUse.guarded().annotation(descriptor).isPresent()
+                            || annotationUse.type().annotation(descriptor).isPresent())
+                    && !annotationUse.hasStarter()) {
+                problems.error(
+                        annotationUse,
+                        "gives its result to the cache of @" + each.substring(each.lastIndexOf('/') + 1)
+                                + ", which would keep it after the outage; move @Fallback to a caller, or with Spring"
+                                + " Boot add the starter to this module");
+            }
+        }
     }
 
     private static void checkLastKnownGood(AnnotationUse annotationUse, Problems problems) {

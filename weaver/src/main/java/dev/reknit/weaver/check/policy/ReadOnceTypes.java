@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ReadOnceTypes {
     private static final List<String> READ_ONCE_TYPES =
             ReadOnce.names().stream().map(each -> each.replace('.', '/')).toList();
-    private static final List<String> PUBLISHERS = List.of(
-            "reactor/core/publisher/Flux", "org/reactivestreams/Publisher", "java/util/concurrent/Flow$Publisher");
+    private static final List<String> REPEATABLE_TYPES = ReadOnce.repeatableNames().stream()
+            .map(each -> each.replace('.', '/'))
+            .toList();
     private static final List<String> REWINDABLE_TYPES = ReadOnce.rewindableNames().stream()
             .map(each -> each.replace('.', '/'))
             .toList();
@@ -51,7 +52,7 @@ public final class ReadOnceTypes {
         if (!(use instanceof TypeUse.Named named)) {
             return null;
         }
-        if (types.isAny(named.name(), READ_ONCE_TYPES)) {
+        if (types.isAny(named.name(), READ_ONCE_TYPES) && !types.isAny(named.name(), REPEATABLE_TYPES)) {
             return named.display();
         }
         if (Lambdas.isTask(named.name())) {
@@ -77,14 +78,6 @@ public final class ReadOnceTypes {
         List<String> found = new ArrayList<>();
         List<TypeUse> parameters = Signatures.parameters(at.guarded());
         for (int i = 0; i < parameters.size(); i++) {
-            if (parameters.get(i) instanceof TypeUse.Named named && PUBLISHERS.contains(named.name())) {
-                problems.warning(
-                        at,
-                        "argument " + (i + 1)
-                                + " is subscribed to again by each attempt: if it is hot, or the body of a"
-                                + " request, a later one misses elements; take a collection, or a Supplier that"
-                                + " creates it");
-            }
             boolean isRewound = rewinds
                     && parameters.get(i) instanceof TypeUse.Named named
                     && types.isAny(named.name(), SEEKABLE_TYPES);

@@ -134,6 +134,11 @@ public final class Transactions {
                 && writing(annotationUse, annotationUse.guarded()).isEmpty();
     }
 
+    /** Returns whether the guarded method is declared to run in a transaction that may write. */
+    public static boolean writes(AnnotationUse annotationUse) {
+        return writing(annotationUse, annotationUse.guarded()).isPresent();
+    }
+
     private static Optional<String> writing(AnnotationUse annotationUse, MethodModel method) {
         return declaration(annotationUse, method)
                 .filter(found -> !Boolean.TRUE.equals(found.values().get("readOnly")))

@@ -19,7 +19,8 @@ public final class LeaderOnlyCheck implements Check {
             problems.error(
                     annotationUse,
                     "is for methods without a result, since calls are skipped unless this process is the"
-                            + " leader; make it void, or use @Locked");
+                            + " leader; make it void, and wait for any asynchronous work in the method. With @Locked, every"
+                            + " process would run it in turn");
         }
     }
 }

@@ -1,7 +1,8 @@
 package dev.reknit.weaver.check.workflow;
 
 import dev.reknit.weaver.check.AnnotationUse;
-import dev.reknit.weaver.check.Hierarchy;
+import dev.reknit.weaver.check.Handoffs;
+import dev.reknit.weaver.check.Handoffs.Handoff;
 import dev.reknit.weaver.check.MemberAccesses;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.model.Application;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Follows the calls of a workflow through the classes of its application. Not thread-safe. */
@@ -26,12 +28,14 @@ final class WorkflowCalls {
 
     private final AnnotationUse workflow;
     private final Application application;
+    private final Handoffs handoffs;
     private final Map<String, Map<String, List<Access>>> code = new HashMap<>();
     private final Map<Use, Optional<AnnotationUse>> targets = new HashMap<>();
 
     WorkflowCalls(AnnotationUse workflow) {
         this.workflow = workflow;
         application = Application.of(workflow.index(), workflow.type().name());
+        handoffs = new Handoffs(workflow.index(), application);
     }
 
     /** Finds the declaration of a called method outside of the JDK and the engine. */
@@ -55,19 +59,16 @@ final class WorkflowCalls {
         return target(call.use).filter(RecordedMethods::isStep);
     }
 
-    /** Returns the methods that a lambda runs, or those of a new thread, task or anonymous object. */
-    List<AnnotationUse> callbacks(Access access) {
-        AnnotationUse target = target(access.use).orElse(null);
-        if (target == null || access.isLambda()) {
-            return Stream.ofNullable(target).toList();
-        }
-        ClassModel type = target.type();
-        List<String> tasks =
-                List.of("java/lang/Runnable", "java/util/concurrent/Callable", "java/util/concurrent/ForkJoinTask");
-        return access.use.name().equals("<init>")
-                        && (type.local() || workflow.types().isAny(type.name(), tasks))
-                ? type.methods().stream().map(each -> annotationUse(type, each)).toList()
-                : List.of();
+    /** Returns the functions that the workflow hands off, given the accesses of its body. */
+    List<Handoff> handoffsIn(List<Access> body, Predicate<Use> matters) {
+        List<Use> methods = Stream.concat(Stream.of(workflow), body.stream().flatMap(this::entered))
+                .map(each -> new Use(
+                        /* isField= */ false,
+                        each.type().name(),
+                        each.guarded().name(),
+                        each.guarded().descriptor()))
+                .toList();
+        return handoffs.in(methods, matters, /* needsOnlyMarks= */ false);
     }
 
     /** Returns the accesses in a method's own code, without following its calls. */
@@ -84,14 +85,25 @@ final class WorkflowCalls {
         List<Access> all = new ArrayList<>(first);
         Set<Access> seen = new HashSet<>(first);
         for (int i = 0; i < Math.min(all.size(), MAX_ACCESSES); i++) {
-            Stream.concat(target(all.get(i).use).stream(), callbacks(all.get(i)).stream())
-                    .filter(each -> isOfApplication(each) && !RecordedMethods.isStep(each))
-                    .filter(each -> !RecordedMethods.isWorkflow(each.guarded()))
+            entered(all.get(i))
                     .flatMap(each -> of(each).stream())
                     .filter(seen::add)
                     .forEachOrdered(all::add);
         }
         return all;
+    }
+
+    /** Returns the followed methods that an access calls, or that run as a function which it creates or reads. */
+    private Stream<AnnotationUse> entered(Access access) {
+        return Stream.concat(Stream.of(access.use), handoffs.bodiesOf(access.use).stream())
+                .flatMap(each -> target(each).stream())
+                .filter(this::isFollowed);
+    }
+
+    boolean isFollowed(AnnotationUse method) {
+        return isOfApplication(method)
+                && !RecordedMethods.isStep(method)
+                && !RecordedMethods.isWorkflow(method.guarded());
     }
 
     boolean isOfApplication(AnnotationUse method) {
@@ -100,9 +112,7 @@ final class WorkflowCalls {
 
     /** Returns a class and its supertypes, as far as they are found. */
     Stream<ClassModel> supertypes(String name) {
-        return workflow.index().find(name).stream()
-                .flatMap(type -> new Hierarchy(type, workflow.index()).names())
-                .flatMap(each -> workflow.index().find(each).stream());
+        return handoffs.supertypesOf(name);
     }
 
     AnnotationUse annotationUse(ClassModel type, MethodModel method) {

@@ -2,6 +2,7 @@ package dev.reknit.weaver.check.cases;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import java.io.IOException;
 import java.net.Socket;
@@ -80,6 +81,7 @@ final class CheckpointedCases {
         private Thread.State constant;
 
         @Redundant(from = "all")
+        @Idempotent
         private Mirror mirror;
 
         private static Socket shared;

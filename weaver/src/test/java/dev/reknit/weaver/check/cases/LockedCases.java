@@ -52,7 +52,8 @@ final class LockedCases {
 
         @LeaderOnly("cleaner")
         @Expect("error: @LeaderOnly: is for methods without a result, since calls are skipped unless this"
-                + " process is the leader; make it void, or use @Locked")
+                + " process is the leader; make it void, and wait for any asynchronous work in the method. With"
+                + " @Locked, every process would run it in turn")
         int count() {
             return 1;
         }

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check.cases;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Idempotent;
 import dev.reknit.Probe;
 import dev.reknit.Redundant;
 import dev.reknit.Standby;
@@ -29,6 +30,7 @@ final class RedundantCases {
         protected List<Mirror> inherited;
     }
 
+    @Idempotent
     static class Fields extends Above {
         private final Mirrors list = new Mirrors();
         private Http[] array;
@@ -99,6 +101,7 @@ final class RedundantCases {
         String text();
     }
 
+    @Idempotent
     static class ProbedFields {
         private List<Probed> right;
         private List<WronglyProbed> wrong;
@@ -119,6 +122,7 @@ final class RedundantCases {
         private WronglyProbed ofWrong;
     }
 
+    @Idempotent
     static class WrongFields {
         private List<Mirror> mirrors;
         private List<String> names;

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** Right and wrong uses of {@link Workflow} and {@link Step}. */
@@ -208,43 +209,48 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by parallelStream, where it is not"
-                + " recorded; call it on the body's thread, or move the parallel work into one step")
+        @Expect(
+                "error: @Workflow: may call the step pay on another thread by List.parallelStream, where it is not"
+                        + " recorded; call it on the body's thread, or move the parallel work into one step, or call sequential() on the stream")
         void parallel() throws Exception {
             amounts.parallelStream().forEach(this::pay);
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by parallel, where it is not recorded; call"
-                + " it on the body's thread, or move the parallel work into one step")
+        @Expect(
+                "error: @Workflow: may call the step pay on another thread by Stream.parallel, where it is not"
+                        + " recorded; call it on the body's thread, or move the parallel work into one step, or call sequential() on the stream")
         void parallelAfterwards() throws Exception {
             amounts.stream().map(this::pay).parallel().toList();
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by parallelStream, where it is not"
-                + " recorded; call it on the body's thread, or move the parallel work into one step")
+        @Expect(
+                "error: @Workflow: may call the step pay on another thread by List.parallelStream, where it is not"
+                        + " recorded; call it on the body's thread, or move the parallel work into one step, or call sequential() on the stream")
         void streamOfAHelper() throws Exception {
             all().forEach(this::pay);
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by submit, where it is not recorded; call"
-                + " it on the body's thread, or move the parallel work into one step")
+        @Expect(
+                "error: @Workflow: may call the step pay on another thread by ScheduledExecutorService.submit, where it is not"
+                        + " recorded; call it on the body's thread, or move the parallel work into one step")
         void executor() throws Exception {
             executor.submit(() -> pay(1));
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by schedule, where it is not recorded; call"
-                + " it on the body's thread, or move the parallel work into one step")
+        @Expect(
+                "error: @Workflow: may call the step pay on another thread by ScheduledExecutorService.schedule, where it is not"
+                        + " recorded; call it on the body's thread, or move the parallel work into one step")
         void scheduled() throws Exception {
             executor.schedule(() -> pay(1), 1, TimeUnit.SECONDS);
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by invokeAll, where it is not recorded;"
-                + " call it on the body's thread, or move the parallel work into one step")
+        @Expect("error: @Workflow: may call the step pay on another thread by the result of a lambda, where it is not"
+                + " recorded; call it on the body's thread, or move the parallel work into one step")
         void listOfTasks() throws Exception {
             executor.invokeAll(amounts.stream()
                     .<Callable<Integer>>map(each -> () -> pay(each))
@@ -252,8 +258,8 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by execute, where it is not recorded; call"
-                + " it on the body's thread, or move the parallel work into one step")
+        @Expect("error: @Workflow: may call the step pay on another thread by ForkJoinPool.execute, where it is not"
+                + " recorded; call it on the body's thread, or move the parallel work into one step")
         void anonymous() throws Exception {
             ForkJoinPool.commonPool().execute(new Runnable() {
                 @Override
@@ -264,42 +270,56 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by supplyAsync, where it is not recorded;"
-                + " call it on the body's thread, or move the parallel work into one step")
+        @Expect(
+                "error: @Workflow: may call the step pay on another thread by CompletableFuture.supplyAsync, where it is not"
+                        + " recorded; call it on the body's thread, or move the parallel work into one step")
         void supplied() throws Exception {
             CompletableFuture.supplyAsync(() -> pay(1));
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by thenApplyAsync, where it is not"
-                + " recorded; call it on the body's thread, or move the parallel work into one step")
+        @Expect(
+                "error: @Workflow: may call the step pay on another thread by CompletableFuture.thenApplyAsync, where it is not"
+                        + " recorded; call it on the body's thread, or move the parallel work into one step")
         void chained() throws Exception {
             CompletableFuture.completedFuture(1).thenApplyAsync(this::pay);
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by start, where it is not recorded; call it"
-                + " on the body's thread, or move the parallel work into one step")
+        @Expect("error: @Workflow: may call the step pay on another thread by new Thread, where it is not"
+                + " recorded; call it on the body's thread, or move the parallel work into one step")
         void thread() throws Exception {
             new Thread(() -> pay(1)).start();
         }
 
         @Workflow
-        @Expect("error: @Workflow: calls the step pay on another thread by start, where it is not recorded; call it"
-                + " on the body's thread, or move the parallel work into one step")
+        @Expect("error: @Workflow: may call the step pay on another thread by Worker.start, where it is not"
+                + " recorded; call it on the body's thread, or move the parallel work into one step")
         void subclassOfThread() throws Exception {
             new Worker().start();
         }
 
         @Workflow
-        @Expect("warning: @Workflow: calls charge on another thread by execute; if a step implements it, call it on"
-                + " the body's thread, or move the parallel work into one step")
+        @Expect(
+                "warning: @Workflow: may call charge on another thread by ScheduledExecutorService.execute; if a step implements it, call it on"
+                        + " the body's thread, or move the parallel work into one step")
         void unknownImplementation() {
             executor.execute(bank::charge);
         }
 
         @Workflow
+        @Expect("error: @Workflow: may call the step pay on another thread by Gatherers.mapConcurrent, where it is not"
+                + " recorded; call it on the body's thread, or move the parallel work into one step")
+        void gathered() {
+            amounts.stream().gather(Gatherers.mapConcurrent(4, this::pay)).toList();
+        }
+
+        @Workflow
         void onlyComputesInParallel() {
+            amounts.stream().gather(Gatherers.windowFixed(2)).forEach(each -> pay(each.size()));
+            amounts.stream()
+                    .gather(Gatherers.scan(() -> 0, (sum, each) -> sum + pay(each)))
+                    .toList();
             pay(amounts.parallelStream().mapToInt(each -> 2 * each).sum());
             pay(CompletableFuture.supplyAsync(() -> 1).join());
             amounts.forEach(this::pay);

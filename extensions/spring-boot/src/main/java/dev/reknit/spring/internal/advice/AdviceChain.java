@@ -5,7 +5,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -87,10 +87,14 @@ public final class AdviceChain extends ReflectiveMethodInvocation {
      * Runs advice with the policies inserted at an index. Validation, security and caching move outside the policies,
      * so that they also apply when a fallback answers without an attempt.
      *
-     * @param policies creates the policies' advice, given the advice that each attempt runs through
+     * @param policies creates the policies' advice, given the advice that each attempt runs through, and the action
+     *     that must precede a fallback
      */
     static @Nullable Object split(
-            MethodInvocation call, List<?> advice, int index, Function<List<Object>, MethodInterceptor> policies)
+            MethodInvocation call,
+            List<?> advice,
+            int index,
+            BiFunction<List<Object>, Runnable, MethodInterceptor> policies)
             throws Throwable {
         List<Object> perCall = new ArrayList<>(advice.subList(0, index));
         List<Object> perAttempt = new ArrayList<>();
@@ -112,8 +116,9 @@ public final class AdviceChain extends ReflectiveMethodInvocation {
                 unknown++;
             }
         }
-        perCall.add(policies.apply(perAttempt));
-        return run(call, perCall);
+        UncachedFallback fallback = new UncachedFallback();
+        perCall.add(policies.apply(perAttempt, fallback));
+        return run(call, fallback.around(perCall, call));
     }
 
     /** Returns whether advice has a type. Compares by name, because the type's library is optional. */

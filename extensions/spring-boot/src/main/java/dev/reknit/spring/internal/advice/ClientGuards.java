@@ -32,17 +32,15 @@ public final class ClientGuards implements BeanPostProcessor {
         if (guards.isEmpty()) {
             return bean;
         }
-        GuardedInvocation guarded = new GuardedInvocation(guards);
         MethodInterceptor defaults = ClientGuards::callDefault;
         if (!(bean instanceof Advised proxy) || proxy.isFrozen()) {
             ProxyFactory factory = new ProxyFactory(bean);
-            factory.addAdvice(guarded);
+            factory.addAdvice(new GuardedInvocation(guards, /* isInnermost= */ false));
             factory.addAdvice(defaults);
             return factory.getProxy(bean.getClass().getClassLoader());
         }
         Class<?> target = proxy.getTargetClass();
-        // Advice that wraps a client, such as security advice, stays outside the policies.
-        proxy.addAdvice(target != null && Proxy.isProxyClass(target) ? proxy.getAdvisorCount() : 0, guarded);
+        proxy.addAdvice(0, new GuardedInvocation(guards, target != null && Proxy.isProxyClass(target)));
         if (target == null) {
             proxy.addAdvice(1, defaults);
         }

@@ -18,20 +18,26 @@ import org.springframework.aop.ProxyMethodInvocation;
 public final class GuardedInvocation implements MethodInterceptor {
     private final Map<Method, MethodGuard> guards;
 
-    GuardedInvocation(Map<Method, MethodGuard> guards) {
+    /** Whether the other advice wraps a client, as security advice does, and so stays outside the policies. */
+    private final boolean isInnermost;
+
+    GuardedInvocation(Map<Method, MethodGuard> guards, boolean isInnermost) {
+        this.isInnermost = isInnermost;
         this.guards = guards;
     }
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         MethodGuard guard = guards.get(call.getMethod());
-        return guard == null
-                ? call.proceed()
-                : AdviceChain.split(
-                        call,
-                        AdviceChain.after(this, call),
-                        0,
-                        advice -> checked -> guard.call(new Call(checked, advice)));
+        if (guard == null) {
+            return call.proceed();
+        }
+        List<?> rest = AdviceChain.after(this, call);
+        return AdviceChain.split(
+                call,
+                rest,
+                isInnermost ? rest.size() : 0,
+                (advice, beforeFallback) -> checked -> guard.call(new Call(checked, advice, beforeFallback)));
     }
 
     static MethodGuard guard(Class<?> owner, Method method) {
@@ -55,7 +61,12 @@ public final class GuardedInvocation implements MethodInterceptor {
         }
     }
 
-    record Call(MethodInvocation invocation, List<Object> advice) implements MethodGuard.Call {
+    record Call(MethodInvocation invocation, List<Object> advice, Runnable beforeFallback) implements MethodGuard.Call {
+        @Override
+        public void fallsBack() {
+            beforeFallback.run();
+        }
+
         @Override
         public Object self() {
             return ((ProxyMethodInvocation) invocation).getProxy();

@@ -1,5 +1,6 @@
 package dev.reknit.spring.internal.advice;
 
+import dev.reknit.Fallback;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.AnnotationLookup;
@@ -39,7 +40,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Applies the policies of a woven method in Spring's proxy instead of in the method, if they must surround the method's
- * transaction or treat an {@code @Async} method as blocking. Because this is an ordinary advisor, it is part of a proxy
+ * transaction, treat an {@code @Async} method as blocking, or keep a fallback's result out of a cache. Because this is an ordinary advisor, it is part of a proxy
  * from the start, including the early reference in a dependency cycle. It never causes a bean to be proxied.
  */
 public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, DisposableBean {
@@ -180,14 +181,18 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
             index++;
         }
         boolean async = AdviceChain.of(call).stream().anyMatch(AsyncExecutionInterceptor.class::isInstance);
-        if (index == rest.size() && !async) {
+        Class<?> target = Objects.requireNonNull(AdviceChain.targetClass(call));
+        if (index == rest.size() && !async && !isCached(rest, call.getMethod(), target)) {
             return AdviceChain.run(call, rest);
         }
-        Class<?> target = Objects.requireNonNull(AdviceChain.targetClass(call));
         ProxiedMethod method = methods.computeIfAbsent(
                 new MethodClassKey(call.getMethod(), target),
                 key -> new ProxiedMethod(AopUtils.getMostSpecificMethod(call.getMethod(), target), async));
         return AdviceChain.split(call, rest, index, method::around);
+    }
+
+    private static boolean isCached(List<?> advice, Method method, Class<?> target) {
+        return advice.stream().anyMatch(each -> UncachedFallback.storesResults(each, method, target));
     }
 
     private boolean isStepOfRun(MethodInvocation call) {
@@ -213,7 +218,7 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
         return transactions == Transactions.PER_ATTEMPT && AdviceChain.is(other, TRANSACTION);
     }
 
-    /** The woven methods that have transactional or asynchronous advice. */
+    /** The woven methods that have transactional or asynchronous advice, or a cache around a fallback. */
     private final class Guarded extends StaticMethodMatcherPointcut {
         /** The advisors of one proxy; null for the advisor beans. */
         private final @Nullable List<Advisor> ofProxy;
@@ -266,7 +271,12 @@ public final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Di
                                 : "its body would be guarded as if it did not block; put the policies on a blocking"
                                         + " method that it calls, or weave with Reknit's plugin or agent"));
             }
-            if (transactional || async) {
+            boolean cached = annotationLookup.annotation(Fallback.class) != null && isCached(others, called, target);
+            if (cached && (!annotationLookup.isWoven() || SuspendFunction.isSuspend(method))) {
+                throw new IllegalStateException(target.getName() + "." + method.getName()
+                        + " has a cache, which would keep the result of its fallback; move @Fallback to a caller");
+            }
+            if (transactional || async || cached) {
                 bodyCheck.accept(method);
                 return true;
             }

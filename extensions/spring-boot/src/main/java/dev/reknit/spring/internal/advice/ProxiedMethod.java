@@ -37,10 +37,11 @@ final class ProxiedMethod {
      *
      * @param perAttempt the advice that each attempt runs through; either empty, or beginning with the transaction
      *     advice
+     * @param beforeFallback runs before a fallback supplies the result
      */
-    MethodInterceptor around(List<Object> perAttempt) {
+    MethodInterceptor around(List<Object> perAttempt, Runnable beforeFallback) {
         return invocation -> {
-            Object result = guard.call(new Call(invocation, perAttempt));
+            Object result = guard.call(new Call(invocation, perAttempt, beforeFallback));
             return !awaited || result instanceof Future || result instanceof CompletionStage
                     ? result
                     : CompletableFuture.completedFuture(result);
@@ -67,12 +68,19 @@ final class ProxiedMethod {
     final class Call implements MethodGuard.Call {
         private final MethodInvocation invocation;
         private final List<Object> perAttempt;
+        private final Runnable beforeFallback;
         private final AtomicBoolean entered = new AtomicBoolean();
         private volatile boolean failedInCallers;
 
-        Call(MethodInvocation invocation, List<Object> perAttempt) {
+        Call(MethodInvocation invocation, List<Object> perAttempt, Runnable beforeFallback) {
             this.invocation = invocation;
             this.perAttempt = perAttempt;
+            this.beforeFallback = beforeFallback;
+        }
+
+        @Override
+        public void fallsBack() {
+            beforeFallback.run();
         }
 
         boolean isTransactional() {
@@ -105,26 +113,30 @@ final class ProxiedMethod {
             Attempt attempt = new Attempt();
             List<Object> advice = new ArrayList<>(perAttempt);
             advice.add((MethodInterceptor) attempt::enter);
-            if (!perAttempt.isEmpty() && method.deferred() == null) {
+            ReactiveAttempt reactive = null;
+            if (isReactive()) {
+                reactive =
+                        new ReactiveAttempt(method, guard, perAttempt.get(0), invocation, () -> failedInCallers = true);
+                advice.add(1, reactive);
+            } else if (isTransactional() && method.deferred() == null) {
                 advice.add(
                         1,
                         new TransactionalAttempt(
-                                method, perAttempt.get(0), () -> failedInCallers = true, attempt::failedInAdvice));
+                                method,
+                                guard,
+                                perAttempt.get(0),
+                                () -> failedInCallers = true,
+                                attempt::failedInAdvice));
             }
             try {
                 Object result = AdviceChain.run(invocation, advice);
-                if (isReactive()) {
-                    return ReactiveAttempts.watch(result, this::failedInReactiveTransaction);
+                if (reactive != null && result != null) {
+                    return reactive.outside(result);
                 }
                 return awaited ? Stages.await(result) : result;
             } catch (Throwable failure) {
                 throw attempt.unguarded ? new UnguardedFailure(failure) : failure;
             }
-        }
-
-        private void failedInReactiveTransaction(Throwable failure) {
-            failedInCallers = TransactionalAttempt.joinsAndRollsBack(
-                    perAttempt.get(0), invocation, TransactionalAttempt.isRepeated(method::annotation), failure);
         }
 
         /**

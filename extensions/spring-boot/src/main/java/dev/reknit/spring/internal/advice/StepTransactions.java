@@ -2,6 +2,8 @@ package dev.reknit.spring.internal.advice;
 
 import dev.reknit.Workflow;
 import dev.reknit.runtime.AnnotationLookup;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.MethodGuard;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.store.Hooks;
 import java.lang.reflect.Method;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +43,7 @@ public final class StepTransactions implements Hooks.Around, BeanPostProcessor, 
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
     private final Set<Class<?>> scoped = ConcurrentHashMap.newKeySet();
+    private final Map<Method, TransactionalAttempt> attempts = new ConcurrentHashMap<>();
 
     public StepTransactions(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
@@ -103,12 +107,13 @@ public final class StepTransactions implements Hooks.Around, BeanPostProcessor, 
     private List<Object> withRollbackRules(Method method, List<Object> transactions) {
         AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         Object first = transactions.get(0);
-        return annotationLookup.isWoven() && annotationLookup.isGuarded()
-                ? List.of(
-                        first,
-                        new TransactionalAttempt(
-                                GuardedInvocation.find(method.getDeclaringClass(), method), first, () -> {}, () -> {}))
-                : List.of(first);
+        if (!annotationLookup.isWoven() || !annotationLookup.isGuarded()) {
+            return List.of(first);
+        }
+        return List.of(first, attempts.computeIfAbsent(method, _ -> {
+            GuardedMethod step = GuardedInvocation.find(method.getDeclaringClass(), method);
+            return new TransactionalAttempt(step, MethodGuard.forPlanning(step), first, () -> {}, () -> {});
+        }));
     }
 
     @Override

@@ -2,11 +2,13 @@ package dev.reknit.spring.internal.advice;
 
 import dev.reknit.Hedge;
 import dev.reknit.Redundant;
+import dev.reknit.ResultRejectedException;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.MethodGuard;
 import dev.reknit.runtime.Stages;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -32,15 +34,20 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /**
  * Runs directly inside the transaction of an attempt, and rolls the transaction back if the attempt fails or times out.
- * Spring alone would commit after a checked exception although a retry follows, and after the caller has received a
- * timeout.
+ * Spring alone would commit after a checked exception or a failed result although a retry follows, and after the caller
+ * has received a timeout.
  *
+ * @param guard has the method's policies
  * @param transactions Spring's interceptor
  * @param failedInCallers is notified if the attempt is to be rolled back, but has joined the caller's transaction
  * @param failedOutsideDatabase is notified of a failure that neither the database nor the deadline has caused
  */
 record TransactionalAttempt(
-        GuardedMethod method, Object transactions, Runnable failedInCallers, Runnable failedOutsideDatabase)
+        GuardedMethod method,
+        MethodGuard guard,
+        Object transactions,
+        Runnable failedInCallers,
+        Runnable failedOutsideDatabase)
         implements MethodInterceptor {
     static final Set<Integer> JOINING = Set.of(
             TransactionDefinition.PROPAGATION_REQUIRED,
@@ -66,14 +73,23 @@ record TransactionalAttempt(
             rollBack();
             throw new TransactionTimedOutException(method.site() + " returned after its deadline");
         }
-        if (method.asynchronous() && result instanceof Future<?> future && future.isDone()) {
-            try {
-                Stages.await(future);
-            } catch (Throwable failure) {
-                failed(call, failure);
+        try {
+            if (!method.asynchronous()) {
+                returned(call, result);
+            } else if (result instanceof Future<?> future && future.isDone()) {
+                returned(call, Stages.await(future));
             }
+        } catch (Throwable failure) {
+            // A predicate that throws will throw again in its policy.
+            failed(call, failure);
         }
         return result;
+    }
+
+    private void returned(MethodInvocation call, @Nullable Object value) throws Throwable {
+        if (guard.mayReplace(call.getThis(), value)) {
+            failed(call, new ResultRejectedException("The result counts as failed", /* result= */ null));
+        }
     }
 
     private void failed(MethodInvocation call, Throwable failure) {
@@ -106,6 +122,9 @@ record TransactionalAttempt(
 
     /** Applies the rollback rules. If attempts are repeated, only {@code noRollbackFor} exempts a failure. */
     static boolean rollsBack(TransactionAttribute attribute, boolean repeated, Throwable failure) {
+        if (failure instanceof ResultRejectedException rejected && rejected.result() == null) {
+            return !attribute.isReadOnly(); // It stands for a failed result, which Spring does not see.
+        }
         return attribute.rollbackOn(failure)
                 || (repeated
                         && !(attribute instanceof RuleBasedTransactionAttribute rules

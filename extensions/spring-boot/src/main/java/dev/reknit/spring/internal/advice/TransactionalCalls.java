@@ -233,6 +233,13 @@ final class TransactionalCalls implements ContainerTransactions {
     }
 
     @Override
+    public boolean commitsEachAttempt(@Nullable Object self, Method method, @Nullable Object call, boolean isStep) {
+        return call instanceof ProxiedMethod.Call proxied
+                ? proxied.isTransactional()
+                : isStep && find(self, method) != null;
+    }
+
+    @Override
     public boolean lacksTransaction(Object self, Method method) {
         Transactional found = find(self, method);
         return found != null
@@ -246,7 +253,7 @@ final class TransactionalCalls implements ContainerTransactions {
             throws Throwable {
         Transactional found = Objects.requireNonNull(find(self, method));
         return AdviceChain.call(
-                self, method, arguments, Objects.requireNonNull(found.guard).around(List.of(found.advice)));
+                self, method, arguments, Objects.requireNonNull(found.guard).around(List.of(found.advice), () -> {}));
     }
 
     @Override

@@ -286,7 +286,11 @@ public final class CommandCall extends JournalGate.JournaledCall {
         // Copy the fields first: once the scope has ended, another call may reuse this instance.
         long entryPosition = position;
         JournaledMethod called = method;
-        scope().succeeded(result);
+        if (journal != null && newInputs == null) {
+            scope().replayed(result);
+        } else {
+            scope().succeeded(result);
+        }
         if (entryPosition == 0) { // Nothing was appended.
             return;
         }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The syntax of {@code reknit/ephemeral} and {@code reknit/constants}, which the weaver and the runtime both read. */
+/** The syntax of {@code reknit/ephemeral} and the other lists of names that the weaver reads from the class path. */
 public final class EphemeralSetting {
     private EphemeralSetting() {}
 

@@ -4,6 +4,7 @@ import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Idempotent;
 import dev.reknit.LeaderOnly;
 import dev.reknit.Locked;
 import dev.reknit.Probe;
@@ -105,6 +106,7 @@ class PolicyTimerErrorsTest {
         final List<Node> nodes;
 
         @Redundant(from = "nodes")
+        @Idempotent
         Node node;
 
         Search(Node only) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Idempotent;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.NoMajorityException;
@@ -115,6 +116,7 @@ class RedundantStateTest {
         private Sum voted;
 
         @Redundant(from = "sums", ejectAfter = 0)
+        @Idempotent
         private Sum first;
 
         Client(Sum... sums) {

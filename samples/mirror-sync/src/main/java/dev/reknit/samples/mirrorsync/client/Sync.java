@@ -2,6 +2,7 @@ package dev.reknit.samples.mirrorsync.client;
 
 import dev.reknit.Backoff;
 import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Strategy;
@@ -35,6 +36,7 @@ public final class Sync {
             skipOn = FileSystemException.class,
             ejectAfter = 3,
             ejectionTime = 1_000)
+    @Idempotent
     private Mirror mirror;
 
     /**

@@ -6,6 +6,7 @@ import dev.reknit.CircuitBreaker
 import dev.reknit.Ephemeral
 import dev.reknit.Fallback
 import dev.reknit.Hedge
+import dev.reknit.Idempotent
 import dev.reknit.RateLimit
 import dev.reknit.Redundant
 import dev.reknit.Timeout
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionStage
 /** Each policy. */
 class Policies(@Ephemeral private val script: Script, @Ephemeral private val mirrors: List<Source>) {
     @Redundant(from = "mirrors")
+    @Idempotent
     private lateinit var source: Source
 
     private val entries = mutableListOf<String>()

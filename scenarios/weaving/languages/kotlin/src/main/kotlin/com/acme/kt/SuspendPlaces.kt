@@ -140,12 +140,15 @@ enum class SuspendPlace(val call: suspend (Server) -> String) {
 
 class Mirrors(private val servers: List<Answering>) {
     @Redundant(from = "servers", accept = "isReady")
+    @Idempotent
     private lateinit var failover: Answering
 
     @Redundant(from = "servers", timeout = 500)
+    @Idempotent
     private lateinit var timed: Answering
 
     @Redundant(from = "servers", strategy = Strategy.FASTEST)
+    @Idempotent
     private lateinit var fastest: Answering
 
     @Redundant(from = "servers", strategy = Strategy.VOTE)

@@ -6,6 +6,7 @@ import dev.reknit.Bulkhead;
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Locked;
 import dev.reknit.RateLimit;
@@ -22,6 +23,7 @@ class Service {
     private final transient List<IntSupplier> members = List.of(Service::fail, () -> 2);
 
     @Redundant(from = "members")
+    @Idempotent
     IntSupplier pool;
 
     private int count;

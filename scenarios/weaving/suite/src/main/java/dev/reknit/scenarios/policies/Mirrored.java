@@ -1,5 +1,6 @@
 package dev.reknit.scenarios.policies;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import java.io.IOException;
@@ -20,16 +21,19 @@ public final class Mirrored {
 
     @Redundant(from = "mirrors")
     @SuppressWarnings("NullAway.Init") // filled by Reknit
+    @Idempotent
     private Mirror mirror;
 
     @Redundant(from = "all", strategy = Strategy.ROUND_ROBIN)
     @SuppressWarnings("NullAway.Init") // filled by Reknit
+    @Idempotent
     protected Mirror inTurn;
 
     private static final List<Mirror> SHARED = new ArrayList<>();
 
     @Redundant(from = "SHARED")
     @SuppressWarnings("NullAway.Init") // filled by Reknit
+    @Idempotent
     private static Mirror shared;
 
     public Mirrored(List<Mirror> mirrors) {

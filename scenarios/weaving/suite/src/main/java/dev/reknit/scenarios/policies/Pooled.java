@@ -1,5 +1,6 @@
 package dev.reknit.scenarios.policies;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
@@ -19,10 +20,12 @@ public final class Pooled {
 
     @Redundant(from = "nodes", strategy = Strategy.LEAST_LOADED, weight = "weight")
     @SuppressWarnings("NullAway.Init") // filled by Reknit
+    @Idempotent
     private Node leastLoaded;
 
     @Redundant(from = "nodes", strategy = Strategy.FASTEST, delay = 20)
     @SuppressWarnings("NullAway.Init") // filled by Reknit
+    @Idempotent
     private Node fastest;
 
     @Redundant(from = "nodes", strategy = Strategy.VOTE, agree = "isSame")
@@ -31,6 +34,7 @@ public final class Pooled {
 
     @Redundant(from = "nodes", accept = "isFound", timeout = 1_000)
     @SuppressWarnings("NullAway.Init") // filled by Reknit
+    @Idempotent
     private Node tested;
 
     public Pooled(List<Node> nodes) {

@@ -3,6 +3,7 @@ package dev.reknit.scenarios.readme;
 import dev.reknit.Backoff;
 import dev.reknit.Checkpointed;
 import dev.reknit.Fallback;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ public class Prices {
     private final List<PriceService> mirrors;
 
     @Redundant(from = "mirrors")
+    @Idempotent
     private PriceService service;
 
     private final Map<String, Price> known = new HashMap<>();

@@ -1,5 +1,6 @@
 package dev.reknit.scenarios.types;
 
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.scenarios.Script;
@@ -51,6 +52,7 @@ public class Initializers {
 
         @Redundant(from = "sources")
         @SuppressWarnings("NullAway.Init") // filled by Reknit
+        @Idempotent
         private IntSupplier source;
 
         public Fielded(IntSupplier first, IntSupplier second) {
