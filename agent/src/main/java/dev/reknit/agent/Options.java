@@ -44,7 +44,7 @@ record Options(
     static Options parse(@Nullable String arguments, Properties properties) {
         Builder options = new Builder();
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
-            if (key.startsWith(PROPERTY)) {
+            if (key.startsWith(PROPERTY) && !key.equals(Startup.SELF_ATTACHED) && !key.equals(Startup.ATTACHED)) {
                 options.setAll(key.substring(PROPERTY.length()), properties.getProperty(key));
             }
         }

@@ -89,15 +89,6 @@ class PlainJavacTest {
                 }
             }
 
-            @Service
-            @org.springframework.context.annotation.Profile("undeclared")
-            class Payments {
-                @dev.reknit.preset.Resilient
-                String pay() {
-                    return "paid";
-                }
-            }
-
             class OrdersTest {
                 @org.junit.jupiter.api.Test
                 void places() {
@@ -199,7 +190,7 @@ class PlainJavacTest {
         assertThat(run(path, "shop.Shop"))
                 .contains("order 1 after 3")
                 .containsOnlyOnce("code=CALL_RECOVERED")
-                .doesNotContain("NOT_WOVEN", "ERROR");
+                .doesNotContain("NOT_WOVEN", "ERROR", "AGENT_OPTION_INVALID");
         assertThat(run(path, "shop.Shop")).contains("order 2 after 3");
     }
 
@@ -232,7 +223,28 @@ class PlainJavacTest {
 
     @Test
     void agentRefusesTheOnlyMethodOfABean_startFailsWithTheReason() throws Exception {
-        String output = run(withAgent(), "shop.Shop", "-Dspring.profiles.active=undeclared");
+        Path source = Files.writeString(folder.resolve("Payments.java"), """
+            package shop;
+            @org.springframework.stereotype.Service
+            class Payments {
+                @dev.reknit.preset.Resilient String pay() { return "paid"; }
+            }
+            """);
+        Path payments = Files.createDirectory(folder.resolve("payments"));
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-cp",
+                                classPath,
+                                "-d",
+                                payments.toString(),
+                                source.toString()))
+                .isZero();
+
+        String output = run(withAgent() + File.pathSeparator + payments, "shop.Shop");
 
         assertThat(output.substring(output.indexOf("APPLICATION FAILED TO START")))
                 .contains("shop.Payments.pay()", "@Idempotent(false) for a write")

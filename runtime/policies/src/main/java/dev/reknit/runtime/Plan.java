@@ -66,7 +66,7 @@ final class Plan {
         this.classification = classification;
         this.awaitsPermits = configured == null || !configured.followsResilience4j();
         this.mayRepeat = has("Retry") || has("Hedge") || has("Redundant");
-        this.encloses = mayRepeat && !classification.isDeclaredIdempotent();
+        this.encloses = (mayRepeat || has("Timeout")) && !classification.isDeclaredIdempotent();
         this.slots = new int[policies.size()];
         for (int i = 0; i < slots.length; i++) {
             Admission admission = policies.get(i).admission();
@@ -162,7 +162,8 @@ final class Plan {
     }
 
     /**
-     * Returns whether the plan has a policy that must check for nested non-idempotent calls before it repeats a call.
+     * Returns whether the plan has a policy that must check for nested non-idempotent calls, before it repeats a call
+     * or discards a late result.
      */
     boolean encloses() {
         return encloses;

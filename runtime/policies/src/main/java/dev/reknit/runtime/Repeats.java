@@ -52,7 +52,7 @@ final class Repeats {
     private final CallMarks marks;
 
     /**
-     * Whether the second condition is checked: a policy may repeat this call, and it is not declared idempotent. The
+     * Whether the second condition is checked: a policy may repeat this call or time it out, and it is not declared idempotent. The
      * policies of MicroProfile's interceptor take no part in marks.
      */
     private final boolean tracksInnerCalls;

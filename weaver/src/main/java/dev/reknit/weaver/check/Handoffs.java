@@ -86,8 +86,13 @@ public final class Handoffs {
             return member.name().equals("<init>") ? callbacksOf(member.owner()) : List.of();
         }
         String type = member.descriptor();
-        if (!type.startsWith("L") || !Lambdas.isTask(type.substring(1, type.length() - 1))) {
-            return List.of();
+        String name = type.startsWith("L") ? type.substring(1, type.length() - 1) : "";
+        if (!Lambdas.isTask(name)) {
+            // A field of a task class may have been injected.
+            return application.has(name)
+                            && supertypesOf(name).map(ClassModel::name).anyMatch(Lambdas::isTask)
+                    ? callbacksOf(name)
+                    : List.of();
         }
         return storedIn(member)
                 .filter(each -> !each.use.isField())

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import net.bytebuddy.jar.asm.Type;
 
 /**
  * The list of the calls that are known to run a function <i>in place</i>: on the calling thread, before they return.
@@ -38,6 +39,12 @@ public final class InPlaceCalls {
     private static final String STREAMS =
             "java/util/stream/Stream java/util/stream/IntStream java/util/stream/LongStream java/util/stream/DoubleStream";
 
+    private static final List<String> LATER = List.of(
+            "org/reactivestreams/Publisher",
+            "java/util/concurrent/Flow$Publisher",
+            "java/util/concurrent/CompletionStage",
+            "java/util/concurrent/Future");
+
     private static final Map<String, List<Entry>> BY_NAME = new HashMap<>();
 
     static {
@@ -62,7 +69,9 @@ public final class InPlaceCalls {
                 org/springframework/transaction/support/TransactionOperations execute executeWithoutResult
                 io/micrometer/core/instrument/Timer io/micrometer/core/instrument/LongTaskTimer record recordCallable
                 io/micrometer/observation/Observation observe observeChecked scoped scopedChecked
-                com/github/benmanes/caffeine/cache/Cache get getAll
+                com/github/benmanes/caffeine/cache/Cache com/google/common/cache/Cache get getAll
+                io/vavr/control/Try of ofCallable ofSupplier run runRunnable map mapTry flatMap flatMapTry filter andThen
+                    andThenTry andFinally onSuccess onFailure recover recoverWith getOrElse getOrElseGet
                 """);
         add(Kind.WRAPS, STREAMS + " " + """
                 filter map mapToObj mapToInt mapToLong mapToDouble flatMap flatMapToInt flatMapToLong flatMapToDouble
@@ -78,7 +87,7 @@ public final class InPlaceCalls {
                     java/util/function/BiConsumer andThen compose
                 java/util/function/Predicate java/util/function/BiPredicate and or negate not
                 java/util/Objects requireNonNull
-                java/util/List of copyOf get reversed
+                java/util/List java/util/Map of copyOf get reversed
                 java/util/SequencedCollection getFirst getLast removeFirst removeLast
                 java/util/Deque pop poll pollFirst pollLast descendingIterator
                 java/lang/Iterable iterator
@@ -154,9 +163,17 @@ public final class InPlaceCalls {
                 || (index.isSubtype(call.owner(), entry.owner).orElse(false) && declares(entry.owner, call, index));
     }
 
-    /** Returns whether the application may declare that a method runs a function in place. The JDK's are all known. */
+    /**
+     * Returns whether the application may declare that a method runs a function in place. The JDK's are all known,
+     * and one that returns a publisher or a future does its work later.
+     */
     static boolean isDeclarable(Use call, ClassIndex index) {
+        Type result = Type.getReturnType(call.descriptor());
         return !call.name().equals("<init>")
+                && LATER.stream()
+                        .noneMatch(each -> result.getSort() == Type.OBJECT
+                                && index.isSubtype(result.getInternalName(), each)
+                                        .orElse(false))
                 && index.find(call.owner()).stream()
                         .flatMap(type -> new Hierarchy(type, index).names())
                         .filter(each -> declares(each, call, index))

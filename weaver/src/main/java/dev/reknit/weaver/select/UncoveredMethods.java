@@ -35,8 +35,8 @@ record UncoveredMethods(List<Problem> errors, boolean hasInherited) {
                         "does not cover the inherited "
                                 + String.join(", ", inherited.subList(0, Math.min(inherited.size(), MAX_LISTED)))
                                 + (inherited.size() > MAX_LISTED ? " and others" : "")
-                                + "; annotate the supertype too, or move the annotation to the methods that need it,"
-                                + " overriding the inherited ones");
+                                + "; move the annotation to the methods that need it, overriding any inherited one, or"
+                                + " annotate the supertype too if all its subclasses need the policy");
                 return new UncoveredMethods(found.all(), /* hasInherited= */ true);
             }
         }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -113,6 +114,7 @@ class HandoffsTest {
         private final Executor executor = Thread::startVirtualThread;
         private final Runnable stored = () -> card.charge(1);
         private final Supplier<Stream<Integer>> streams = one::stream;
+        private final Charge injected = new Charge(card);
         private Runnable later;
 
         void loop() {
@@ -248,6 +250,14 @@ class HandoffsTest {
 
         void concurrentMap() {
             one.stream().gather(Gatherers.mapConcurrent(2, card::charge)).toList();
+        }
+
+        void mapOfTasks() {
+            Map.<String, Runnable>of("pay", () -> card.charge(1)).get("pay").run();
+        }
+
+        void taskInAFieldOfItsClass() {
+            executor.execute(injected);
         }
 
         void executor() {

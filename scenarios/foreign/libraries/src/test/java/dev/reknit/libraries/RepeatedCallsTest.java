@@ -119,6 +119,8 @@ class RepeatedCallsTest {
                 String late() { Check.outlastTimeout(); return "receipt"; }
                 @Timeout(50) @Retry @Fallback(fallbackMethod = "none")
                 String lateWithin() { charge(); Check.outlastTimeout(); return "receipt"; }
+                @Timeout(50) @Fallback(fallbackMethod = "none")
+                String unrepeated() { charge(); Check.outlastTimeout(); return "receipt"; }
                 @Timeout(50) @Idempotent(false) String interrupted() throws Exception { new CountDownLatch(1).await(); return ""; }
                 @Timeout(50) String plain() { Check.outlastTimeout(); return "late"; }
                 @Idempotent(false) void charge() { Cards.CHARGES.incrementAndGet(); }
@@ -134,6 +136,8 @@ class RepeatedCallsTest {
                     Exact exact = new Exact();
                     Check.print("late", exact::late);
                     Check.print("late within", exact::lateWithin);
+                    Check.print("unrepeated", exact::unrepeated);
+                    Check.print("unrepeated again", exact::unrepeated);
                     Check.print("interrupted", exact::interrupted);
                     Check.print("plain", exact::plain);
                     Check.print("read", exact::read);
@@ -153,6 +157,8 @@ class RepeatedCallsTest {
                 .containsExactly(
                         "late: receipt 0",
                         "late within: receipt 1",
+                        "unrepeated: receipt 1",
+                        "unrepeated again: receipt 1",
                         "interrupted: TimeoutException 0",
                         "plain: TimeoutException 0",
                         "read: IOException 5",

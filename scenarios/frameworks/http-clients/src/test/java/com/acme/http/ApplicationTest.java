@@ -9,7 +9,6 @@ import static org.springframework.test.web.client.response.MockRestResponseCreat
 
 import dev.reknit.Fallback;
 import dev.reknit.Retry;
-import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.Reknit;
@@ -187,10 +186,8 @@ class ApplicationTest {
         Client client = Client.all(context).get(0);
         Guard caller = Guard.of(
                 "caller",
-                Guard.policy(Resilient.class),
                 Guard.policy(Retry.class).with(Retry::maxRetries, 4).with(Retry::jitter, 0L),
-                Guard.policy(Fallback.class).answer(Fallback::fallbackMethod, failure -> "cached"),
-                Guard.idempotent(true));
+                Guard.policy(Fallback.class).answer(Fallback::fallbackMethod, failure -> "cached"));
 
         assertThat(caller.call(() -> client.get(server.url("/503/get")))).isEqualTo("cached");
         assertThat(caller.call(() -> client.send(POST, server.url("/503/post"), "order")))
