@@ -23,8 +23,8 @@ import java.time.temporal.ChronoUnit;
  * Immutable values are shared. Anything else is copied when the call starts or first accesses it. A field that cannot
  * be captured, such as a thread, stream or iterator, fails the build. See {@code docs/state/checkpoint.md}.
  *
- * <p>Every tracked change that the call makes on its own thread is rolled back, even in an argument or in the state of
- * another checkpointed object. Objects that the call has created keep their contents, and the writes of other threads
+ * <p>The entities that the call has received as arguments or results are rolled back too, and so are its nested calls.
+ * All other objects keep their changes. Other threads may write the state only by annotated methods, and their writes
  * stay. If another thread has since changed the same data, the call's change stays too, a suppressed
  * {@link StateRestoreException} reports that, and by default no policy repeats the call. {@link Ephemeral} prevents
  * such conflicts for a service, and {@link Atomic} for data.
@@ -72,8 +72,8 @@ public @interface Checkpointed {
     Class<? extends Throwable>[] skipOn() default {};
 
     /**
-     * Whether untracked arguments, and the objects reachable from them, are copied and rolled back too. Tracked objects
-     * are always rolled back, and so is a part of the state whose class the state declares.
+     * Whether all arguments, and the objects reachable from them, are rolled back too. Entities and parts of the state
+     * always are. A method that changes a collection which it is given must set this attribute, to either value.
      */
     boolean arguments() default false;
 

@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * A field that is not part of the object's state: it is neither rolled back nor saved. For services, connections,
- * listeners and statistics. Declare a cache {@code transient} instead, so that it follows each rollback. An
- * object that the state has too, or whose class is state elsewhere, is still rolled back.
+ * listeners and statistics. Declare a cache {@code transient} instead, so that it follows each rollback. The
+ * objects that it leads to keep their changes, unless the state has them too, or the call receives them as entities.
  *
  * <p>On a {@code transient} field, it declares that a recovery may leave the field unset, so that neither the build nor
  * verification reports that.

@@ -105,8 +105,6 @@ final class WeaveReporter {
     private static boolean isAlwaysLogged(@Nullable WeaveCode code) {
         return code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
                 || code == WeaveCode.REST_CLIENT_UNGUARDED
-                || code == WeaveCode.NESTED_CALL_NOT_ATOMIC
-                || code == WeaveCode.STATE_WRITTEN_CONCURRENTLY
                 || code == WeaveCode.STATE_MAY_BE_SERVICE
                 || code == WeaveCode.STATE_HAS_POOL_INSTANCES
                 || code == WeaveCode.EPHEMERAL_UNMATCHED

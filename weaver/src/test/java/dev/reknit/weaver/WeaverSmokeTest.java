@@ -37,7 +37,7 @@ class WeaverSmokeTest {
         private int count;
 
         @Retry(maxRetries = 1, jitter = 0)
-        @dev.reknit.Checkpointed
+        @dev.reknit.Checkpointed(arguments = false)
         private void attempt(long by, java.util.List<String> into) throws java.io.IOException {
             count += by;
             into.add("attempt");

@@ -85,7 +85,7 @@ public class Rows {
         Plain.expect(name, Plain.logSize(), few);
     }
 
-    void parse(int row) {
+    private void parse(int row) {
         String[] cells = (row + ", tea ").split(",");
         int[] lengths = new int[cells.length];
         for (int i = 0; i < cells.length; i++) {
@@ -96,7 +96,7 @@ public class Rows {
         total.add(Arrays.stream(lengths).sum());
     }
 
-    void checkAll(int rows) {
+    private void checkAll(int rows) {
         Rows other = new Rows();
         for (int i = 0; i < KINDS; i++) {
             int kind = i;
@@ -142,7 +142,7 @@ public class Rows {
     }
 
     /** Does all kinds of work for each row, without padding. */
-    @Checkpointed
+    @Checkpointed(arguments = false)
     void importAll(int rows, Map<Integer, Integer> counts) {
         for (int row = 0; row < rows; row++) {
             write(create(row % KINDS), row);

@@ -97,6 +97,7 @@ public class Statistics extends Inherited {
     @Ephemeral
     private final Map<String, List<String>> byState = Map.of("open", open);
 
+    private Customer latest;
     private final List<Order> orders = new ArrayList<>(List.of(new Order()));
 
     @Checkpointed

@@ -33,6 +33,11 @@ public class Twins {
     /** The operations of this round, one bit each. Many of them would hide the dropped entries. */
     private static int operations;
 
+    /** The collection that exists before the calls. */
+    private final Object state = old;
+
+    private static Object old;
+
     /** Adds a new collection to those of the callers, and returns the twins of all. */
     @Checkpointed
     Object[] call(Object[] outer, Object[] outerTwins, boolean fails) {
@@ -125,7 +130,7 @@ public class Twins {
         String[] numbers = arguments[0].split(",");
         for (kind = 0; kind < Rows.KINDS; kind++) {
             random = new Random(Long.parseLong(numbers[0]));
-            Object[] old = {new Rows().create(kind)};
+            Object[] old = {Twins.old = new Rows().create(kind)};
             Object[] twins = Plain.copies(old);
             AssertionError difference = null;
             try {

@@ -24,6 +24,11 @@ public class Unsaved {
             body.run();
             throw new Invalid();
         }
+
+        @Checkpointed
+        void failWith(Failing entity, Runnable body) {
+            fail(body);
+        }
     }
 
     static final class Tag {
@@ -188,7 +193,7 @@ public class Unsaved {
         }, "conflict false 10010 null 0");
         checkThreads("other thread's failed call", it -> {
             hit(it, 1);
-            elsewhere(() -> thrownBy(() -> new Failing().fail(() -> hit(it, 10))));
+            elsewhere(() -> thrownBy(() -> new Failing().failWith(it, () -> hit(it, 10))));
         }, "failed false 0 null 0");
     }
 }

@@ -299,7 +299,7 @@ final class FunctionTrace {
     private void leave(Value to, String remedy, boolean isTask) {
         if (handoff == null) {
             boolean isOfJdk = to.isCall() && RawClassFile.isPlatform(to.use.owner());
-            handoff = new Handoff(bodies, describe(to), remedy, isTask && isOfJdk);
+            handoff = new Handoff(bodies, to.use, describe(to), remedy, isTask && isOfJdk);
         }
     }
 

@@ -36,11 +36,12 @@ public final class Handoffs {
      * A function that may run on another thread.
      *
      * @param bodies the methods by which the function runs
-     * @param destination the member or place that receives the function, for messages
+     * @param receiver the member that receives the function; it has no name if the function goes to another place
+     * @param destination that member or place, for messages
      * @param remedy a further remedy, as a clause that begins with a comma; empty if there is none
      * @param isRunByJdk whether the destination is a method of the JDK that takes a task, or makes a stream parallel
      */
-    public record Handoff(List<Use> bodies, String destination, String remedy, boolean isRunByJdk) {}
+    public record Handoff(List<Use> bodies, Use receiver, String destination, String remedy, boolean isRunByJdk) {}
 
     public Handoffs(ClassIndex index, Application application) {
         this.index = index;

@@ -15,8 +15,6 @@ final class Verdict {
     /** The warnings that never fail a build, not even a strict one, because no warning can be suppressed. */
     private static final Set<WeaveCode> ADVICE = EnumSet.of(
             WeaveCode.RETRY_WITHOUT_ROLLBACK,
-            WeaveCode.NESTED_CALL_NOT_ATOMIC,
-            WeaveCode.STATE_WRITTEN_CONCURRENTLY,
             WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,
             WeaveCode.REST_CLIENT_UNGUARDED,
             WeaveCode.STATE_MODULE_UNWOVEN,

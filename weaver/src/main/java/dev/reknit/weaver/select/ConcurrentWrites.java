@@ -1,10 +1,11 @@
 package dev.reknit.weaver.select;
 
-import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Handoffs.Handoff;
 import dev.reknit.weaver.check.HarmlessCalls;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.state.OwnsStateCheck;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.ClassIndex;
@@ -16,21 +17,29 @@ import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the state methods of one class whose rollback can meet the writes of another thread. A <i>plain</i> method
+ * Rejects the state methods of one class whose rollback can meet the writes of another thread. A <i>plain</i> method
  * has no state annotation, and so does not take the object's lock. Has the limits of {@link StateWrites}.
  */
 final class ConcurrentWrites {
     private static final Pattern CONCURRENT = Pattern.compile("java/util/(Collections\\.synchronized|concurrent/"
             + "(atomic/|locks/|Concurrent|Semaphore|\\w*(Queue|Deque)))");
+
+    private static final Pattern AWAITING = Pattern.compile("java/util/concurrent/locks/Condition\\.await\\w*");
+    private static final Pattern WAITING = Pattern.compile(AWAITING + "|java/lang/Object\\.wait");
+    private static final Pattern SIGNALLING = Pattern.compile("java/util/concurrent/locks/Condition\\.signal(All)?");
 
     private static final String COPY_ON_WRITE = "java/util/concurrent/CopyOnWrite";
 
@@ -46,6 +55,14 @@ final class ConcurrentWrites {
     private final StateWrites writes;
     private final Map<Use, Map<String, Boolean>> writtenByMethod = new HashMap<>();
 
+    private final Map<MethodPlan, List<Handoff>> tasks = new IdentityHashMap<>();
+
+    /** The paths that each entry point without the object's lock writes, by its description; null until needed. */
+    private @Nullable Map<String, Map<String, Boolean>> plainWriters;
+
+    /** The lambdas that state methods leave to other threads. Their writes are not those of the method. */
+    private final Set<Access> detached = new HashSet<>();
+
     ConcurrentWrites(ClassPlan plan, ClassIndex index, StateWrites writes) {
         this.plan = plan;
         this.type = plan.type();
@@ -53,109 +70,168 @@ final class ConcurrentWrites {
         this.writes = writes;
     }
 
+    /** Returns the functions that a state method passes to the threads of the JDK. */
+    List<Handoff> tasksOf(MethodPlan method) {
+        return tasks.computeIfAbsent(
+                method,
+                _ -> AwaitedTasks.tasksOf(new AnnotationUse(
+                        type,
+                        method.method(),
+                        null,
+                        Objects.requireNonNull(method.statePolicy()).values(),
+                        index)));
+    }
+
     void check(MethodPlan method, AnnotationUse annotationUse, Problems problems) {
-        if (method.method().isStatic()) {
+        Applied checkpointed = method.applied(PolicyAnnotation.CHECKPOINTED);
+        if (method.method().isStatic()
+                || (checkpointed != null && checkpointed.values().flag("readOnly"))) {
             return;
         }
+        if (plan.durable() == null && isForThreads(type)) {
+            checkPlainWriters(method.method(), annotationUse, problems);
+        }
+        checkWaits(method.method(), annotationUse, problems);
+        checkSharedObjects(method, annotationUse, problems);
+    }
+
+    private void checkSharedObjects(MethodPlan method, AnnotationUse annotationUse, Problems problems) {
         // With command logging, REPLAY_USES_OTHER_OBJECT reports the same calls.
         boolean mayNest = !method.isAtomic() && (!method.isJournaled() || plan.logsEffects());
         Set<String> nested = new TreeSet<>();
         Set<String> given = new TreeSet<>();
         for (Access call : callsOfOtherObjects(use(method.method()), new HashSet<>())) {
             ClassModel callee = index.find(call.use.owner()).orElse(null);
-            if (callee == null) {
+            if (callee == null || !(isOnGivenObject(call) || (isDurable(callee) && isLookedUp(call)))) {
                 continue;
             }
             String name = callee.simpleName() + "." + call.use.name();
-            if (isDurable(callee)) {
+            if (isDurable(callee)
+                    || writes.declarationOf(call.use)
+                            .filter(StateWrites::isAnnotated)
+                            .isPresent()) {
                 if (mayNest && writes.isWritingMethod(call.use)) {
                     nested.add(name);
                 }
-            } else if (isOnGivenObject(call)
-                    && isPlain(call.use)
+            } else if (isPlain(call.use)
                     && isForThreads(callee)
                     && !written(call.use).isEmpty()) {
                 given.add(name);
             }
         }
         if (!nested.isEmpty()) {
-            problems.warning(
-                    WeaveCode.NESTED_CALL_NOT_ATOMIC,
-                    annotationUse,
-                    "changes another durable object by " + String.join(", ", nested)
-                            + ", which a rollback cannot undo once another thread has changed the same data;"
-                            + " annotate this method with @Atomic instead");
-        }
-        if (!given.isEmpty()) {
-            problems.warning(
-                    WeaveCode.STATE_WRITTEN_CONCURRENTLY,
-                    annotationUse,
-                    "changes a thread-safe object that it was given, by " + String.join(", ", given)
-                            + ", and a rollback does not exclude the other threads that use it; if it is a service, mark its class or the field @Ephemeral; if it is data, use @Atomic here and on that object's writing methods");
-        }
-        checkPlainMethods(method.method(), annotationUse, /* withLock= */ false, problems);
-    }
-
-    /** Rejects a method whose state a plain method writes under a lock: that lock does not cover the rollback. */
-    void checkLockingWriters(MethodModel method, AnnotationUse annotationUse, Problems problems) {
-        checkPlainMethods(method, annotationUse, /* withLock= */ true, problems);
-    }
-
-    private void checkPlainMethods(
-            MethodModel method, AnnotationUse annotationUse, boolean withLock, Problems problems) {
-        if (method.isStatic() || plan.durable() != null || !isForThreads(type)) {
-            return;
-        }
-        Map<String, Boolean> own = written(use(method));
-        Set<String> fields = new TreeSet<>();
-        Set<String> writers = new TreeSet<>();
-        for (MethodModel other : type.methods()) {
-            boolean isEntry =
-                    PolicyLookup.isCoveredByClass(other) && !other.isInitializer() && !other.has(Opcodes.ACC_SYNTHETIC);
-            if (isEntry
-                    && isPlain(use(other))
-                    && !isAlternate(other)
-                    && takesLock(use(other), new HashSet<>()) == withLock) {
-                written(use(other)).forEach((path, underMonitor) -> {
-                    if (own.containsKey(path) && !(underMonitor && own.get(path) && keepsMonitor(method))) {
-                        fields.add(path.substring(1));
-                        writers.add(other.display());
-                    }
-                });
-            }
-        }
-        if (!fields.isEmpty() && withLock) {
             problems.error(
                     annotationUse,
-                    "writes " + String.join(", ", fields) + ", and the lock of " + String.join(", ", writers)
-                            + " does not last until a rollback has ended, which would lose their changes; annotate"
-                            + " those methods with @Checkpointed too");
-        } else if (!fields.isEmpty()) {
-            problems.warning(
-                    WeaveCode.STATE_WRITTEN_CONCURRENTLY,
+                    "changes a shared object by " + String.join(", ", nested)
+                            + ", which a rollback cannot undo once another thread has changed that object too;"
+                            + " annotate this method with @Atomic instead, or the object's field with @OwnsState if"
+                            + " nobody shares it");
+        }
+        if (!given.isEmpty()) {
+            problems.error(
                     annotationUse,
-                    "writes " + String.join(", ", fields) + ", which another thread can change by "
-                            + String.join(", ", writers)
-                            + " before a rollback has ended; give all these methods a state annotation, or declare"
-                            + " them all synchronized, or mark what is not state @Ephemeral");
+                    "changes a thread-safe object that it was given, by " + String.join(", ", given)
+                            + ", and a rollback does not exclude the other threads that use it; if it is a service,"
+                            + " mark its class or the field @Ephemeral; if it is data, use @Atomic here and on that"
+                            + " object's writing methods, or mark the field @OwnsState if nobody shares it");
         }
     }
 
-    /** Returns whether a method, or a plain method of its object that it calls, takes a monitor or a lock. */
-    private boolean takesLock(Use method, Set<Use> searched) {
-        return searched.add(method)
-                && (writes.declarationOf(method)
-                                .filter(each -> each.has(Opcodes.ACC_SYNCHRONIZED))
-                                .isPresent()
-                        || writes.bodyOf(method).stream()
-                                .anyMatch(each -> (each.monitor != null
-                                                && !(locksAtomic(each)
-                                                        && written(method).isEmpty()))
-                                        || each.use.owner().startsWith("java/util/concurrent/locks/")
-                                        || (!each.use.isField()
-                                                && each.isOnThis()
-                                                && isPlain(each.use)
-                                                && takesLock(each.use, searched))));
+    /** Returns whether the receiver of a call comes straight from a store. */
+    private static boolean isLookedUp(Access call) {
+        return call.source != null
+                && call.source.use.owner().endsWith("/Checkpoints")
+                && call.source.use.owner().startsWith("dev/reknit/");
+    }
+
+    private void checkPlainWriters(MethodModel method, AnnotationUse annotationUse, Problems problems) {
+        Set<String> fields = new TreeSet<>();
+        Set<String> writers = new TreeSet<>();
+        Map<String, Map<String, Boolean>> others = plainWriters();
+        Map<String, Boolean> own = written(use(method));
+        others.forEach((writer, paths) -> paths.forEach((path, underMonitor) -> {
+            if (own.containsKey(path) && !(underMonitor && own.get(path) && keepsMonitor(method))) {
+                fields.add(path.substring(1));
+                writers.add(writer);
+            }
+        }));
+        if (fields.isEmpty()) {
+            return;
+        }
+        // A waiting method would keep the object's lock if it were annotated.
+        boolean waits =
+                type.methods().stream().anyMatch(each -> writers.contains(each.display()) && calls(each, WAITING));
+        problems.error(
+                annotationUse,
+                "writes " + String.join(", ", fields) + ", which another thread can change by "
+                        + String.join(", ", writers) + " before a rollback has ended; "
+                        + (waits
+                                ? "declare all these methods synchronized, and use wait() and notifyAll()"
+                                : "move those writes into a short method with @Checkpointed")
+                        + ", or mark what is not state @Ephemeral");
+    }
+
+    private Map<String, Map<String, Boolean>> plainWriters() {
+        if (plainWriters != null) {
+            return plainWriters;
+        }
+        Map<String, Access> lambdas = new TreeMap<>();
+        for (MethodPlan method : plan.methods()) {
+            List<Access> body = method.statePolicy() == null ? List.of() : writes.bodyOf(use(method.method()));
+            for (Access each : body) {
+                boolean isReturned = each == body.getLast()
+                        && each.resultUsed
+                        && method.method().result().getSort() == Type.OBJECT;
+                if (each.isLambda()
+                        && (isReturned
+                                || tasksOf(method).stream()
+                                        .anyMatch(task -> task.bodies().contains(each.use)))) {
+                    detached.add(each);
+                    lambdas.put(
+                            "the task " + each.use.name() + " of "
+                                    + method.method().display(),
+                            each);
+                }
+            }
+        }
+        writtenByMethod.clear();
+        Map<String, Map<String, Boolean>> found = new TreeMap<>();
+        lambdas.forEach((name, lambda) -> {
+            Map<String, Boolean> paths = new TreeMap<>();
+            addWrites(lambda, /* underMonitor= */ false, paths);
+            found.put(name, paths);
+        });
+        for (MethodModel each : type.methods()) {
+            boolean isEntry =
+                    PolicyLookup.isCoveredByClass(each) && !each.isInitializer() && !each.has(Opcodes.ACC_SYNTHETIC);
+            if (isEntry && isPlain(use(each)) && !isAlternate(each)) {
+                found.put(each.display(), written(use(each)));
+            }
+        }
+        plainWriters = found;
+        return found;
+    }
+
+    /** Rejects a method that waits on a condition with the object's lock, which all methods that signal need too. */
+    private void checkWaits(MethodModel method, AnnotationUse annotationUse, Problems problems) {
+        if (calls(method, AWAITING)) {
+            List<MethodModel> signalling = type.methods().stream()
+                    .filter(each -> calls(each, SIGNALLING))
+                    .toList();
+            if (!signalling.isEmpty() && signalling.stream().noneMatch(each -> isPlain(use(each)))) {
+                problems.error(
+                        annotationUse,
+                        "awaits a Condition with the lock of its object, which the methods that signal need too, so it"
+                                + " is never woken; declare all these methods synchronized, use wait() and"
+                                + " notifyAll(), and remove the annotation from this one");
+            }
+        }
+    }
+
+    private boolean calls(MethodModel method, Pattern callees) {
+        return writes.bodyOf(use(method)).stream()
+                .anyMatch(each -> callees.matcher(each.use.owner() + '.' + each.use.name())
+                        .matches());
     }
 
     /** Returns whether a method is synchronized, or makes only harmless calls once it has released its monitor. */
@@ -191,17 +267,8 @@ final class ConcurrentWrites {
                 .filter(each -> each.has(Opcodes.ACC_SYNCHRONIZED))
                 .isPresent();
         for (Access each : writes.bodyOf(method)) {
-            String path = writes.pathOf(each);
-            boolean underMonitor = isSynchronized || each.isUnderOwnMonitor();
-            if (path == null || isOnLockedAtomic(each)) {
-                continue;
-            }
-            if (each.isWrite() || (each.use.isField() ? each.isElementWritten : StateWrites.isJdkMutator(each.use))) {
-                found.merge(path, underMonitor, Boolean::logicalAnd);
-            } else if (!each.use.isField() && found.size() < MAX_PATHS && isPlain(each.use)) {
-                written(each.use)
-                        .forEach((rest, inner) -> found.merge(
-                                path + rest, underMonitor || (inner && each.isOnThis()), Boolean::logicalAnd));
+            if (!detached.contains(each)) {
+                addWrites(each, isSynchronized || each.isUnderOwnMonitor(), found);
             }
         }
         found.keySet()
@@ -209,6 +276,21 @@ final class ConcurrentWrites {
                         || path.chars().filter(each -> each == '.').count() > MAX_FIELDS_IN_PATH);
         writtenByMethod.put(method, found);
         return found;
+    }
+
+    private void addWrites(Access access, boolean underMonitor, Map<String, Boolean> to) {
+        String path = writes.pathOf(access);
+        Use member = access.use;
+        if (path == null || isOnLockedAtomic(access)) {
+            return;
+        }
+        if (access.isWrite() || (member.isField() ? access.isElementWritten : StateWrites.isJdkMutator(member))) {
+            to.merge(path, underMonitor, Boolean::logicalAnd);
+        } else if (!member.isField() && to.size() < MAX_PATHS && isPlain(member)) {
+            written(member)
+                    .forEach((rest, inner) ->
+                            to.merge(path + rest, underMonitor || (inner && access.isOnThis()), Boolean::logicalAnd));
+        }
     }
 
     /**
@@ -278,12 +360,16 @@ final class ConcurrentWrites {
                         each != null && each.values().texts("alternates").contains(method.name()));
     }
 
-    /** Returns whether the receiver is in a state field to which the class assigns nothing but arguments. */
+    /** Returns whether the receiver is in an undeclared state field to which the class assigns only arguments. */
     private boolean isOnGivenObject(Access call) {
         return call.origin instanceof Access field
                 && field.use.isField()
                 && field.isOnThis()
-                && type.field(field.use.name()).isPresent()
+                && type.field(field.use.name())
+                        .filter(each ->
+                                each.annotation(OwnsStateCheck.ANNOTATION).isEmpty())
+                        .isPresent()
+                && index.annotation(type, OwnsStateCheck.ANNOTATION).isEmpty()
                 && writes.pathOf(field) != null
                 && type.methods().stream()
                         .flatMap(each -> each.writes().stream())

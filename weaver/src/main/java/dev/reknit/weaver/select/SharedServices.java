@@ -76,7 +76,7 @@ record SharedServices(ClassPlan plan, AnnotationUse at, StateWrites writes, Func
                 if (needsDeclarations && isCopiedLibrary.test(held.name()) && isThreadSafe(held)) {
                     ask("has a", held.name(), field, at, problems);
                 }
-            } else if (!isReported(held) && mayBeService(held)) {
+            } else if (plan.durable() == null && mayBeService(held)) {
                 problems.warning(
                         WeaveCode.STATE_MAY_BE_SERVICE,
                         at,
@@ -177,14 +177,6 @@ record SharedServices(ClassPlan plan, AnnotationUse at, StateWrites writes, Func
                 .toList();
         return InjectedFields.hasInjectionAnnotation(field)
                 || (!writes.isEmpty() && writes.stream().allMatch(MethodModel.FieldWrite::isGiven));
-    }
-
-    /** Returns whether the warning about a durable object's argument, or about a call of the object, covers it. */
-    private boolean isReported(ClassModel held) {
-        return plan.durable() != null
-                || plan.problems().stream()
-                        .anyMatch(each -> each.code() == WeaveCode.STATE_WRITTEN_CONCURRENTLY
-                                && each.message().contains(' ' + held.simpleName() + '.'));
     }
 
     private boolean mayBeService(ClassModel held) {

@@ -51,21 +51,18 @@ final class StateGaps {
     static List<Map.Entry<MethodPlan, List<Problem>>> of(ClassPlan classPlan, ClassIndex index) {
         List<Map.Entry<MethodPlan, List<Problem>>> found = new ArrayList<>();
         StateWrites writes = null;
-        ConcurrentWrites concurrent = null;
         for (MethodPlan method : classPlan.methods()) {
             for (Applied each : method.applied()) {
                 if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
                     writes = writes == null ? new StateWrites(index) : writes;
-                    concurrent = concurrent == null ? new ConcurrentWrites(classPlan, index, writes) : concurrent;
-                    found.add(
-                            Map.entry(method, new StateGaps(classPlan, method, each, index, writes).find(concurrent)));
+                    found.add(Map.entry(method, new StateGaps(classPlan, method, each, index, writes).find()));
                 }
             }
         }
         return found;
     }
 
-    private List<Problem> find(ConcurrentWrites concurrent) {
+    private List<Problem> find() {
         checkDeferredWork();
         checkFailedResult();
         checkSkippedFailures();
@@ -75,7 +72,6 @@ final class StateGaps {
         }
         if (statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
                 || !statePolicy.values().flag("readOnly")) {
-            concurrent.check(methodPlan, annotationUse, problems);
             if (!isJournaledOrAtomic && classPlan.durable() == null && Transactions.writes(annotationUse)) {
                 problems.error(
                         annotationUse,

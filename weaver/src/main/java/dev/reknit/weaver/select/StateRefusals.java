@@ -48,7 +48,11 @@ public final class StateRefusals {
                 AnnotationUse annotationUse =
                         new AnnotationUse(plan.type(), method.method(), null, state.values(), index);
                 Problems found = new Problems();
-                threads.checkLockingWriters(method.method(), annotationUse, found);
+                threads.check(method, annotationUse, found);
+                new AwaitedTasks(plan, annotationUse, writes, threads.tasksOf(method)).check(found);
+                UnrestoredData unrestored = new UnrestoredData(annotationUse, writes);
+                unrestored.checkArguments(state, found);
+                unrestored.checkTransients(found);
                 new LoadedObjects(annotationUse, writes, subtypes).check(method, found);
                 problems.addAll(found.all());
                 errors.addAll(ofClass.all());

@@ -71,10 +71,24 @@ final class BarrierEmitter {
         call(Names.LOG, "copyArgument", OBJECT);
     }
 
-    /** Has the parameter in a local variable copied, in case it turns out to be state. */
-    void reportPossiblePart(int local) {
+    /** Passes the parameter in a local variable to a barrier of {@code StateRoots}. */
+    void reportArgument(int local, String barrier) {
         code.visitVarInsn(Opcodes.ALOAD, local);
-        call(Names.ARGUMENT_PARTS, "meet", OBJECT);
+        call(Names.ROOTS, barrier, OBJECT);
+    }
+
+    /** Reports that the code of a class has received the object on top of the stack, which may be an entity. */
+    void afterEntity(String receiver) {
+        code.visitInsn(Opcodes.DUP);
+        code.visitLdcInsn(Type.getObjectType(receiver));
+        call(Names.ROOTS, "received", OBJECT + "Ljava/lang/Class;");
+    }
+
+    /** Like {@link #afterEntity}, for a parameter. */
+    void reportEntity(int local, String receiver) {
+        code.visitVarInsn(Opcodes.ALOAD, local);
+        afterEntity(receiver);
+        code.visitInsn(Opcodes.POP);
     }
 
     // ---- fields
@@ -167,15 +181,10 @@ final class BarrierEmitter {
         call(Names.TRANSIENT_LOG, "read", OBJECT + OBJECT);
     }
 
-    /** Like {@link #afterUnloggedRead}, for an ephemeral field that may lead to logged objects. */
-    void afterEphemeralRead(EphemeralField field) {
+    /** Like {@link #afterUnloggedRead}, for a state field whose value needs no copy. */
+    void afterStateRead() {
         code.visitInsn(Opcodes.DUP_X1);
-        code.visitInsn(field.isFinal() ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
-        call(Names.EPHEMERAL_PARTS, "read", OBJECT + OBJECT + "Z");
-        for (String each : field.nestedClasses()) {
-            code.visitLdcInsn(Type.getObjectType(each));
-            call(Names.EPHEMERAL_PARTS, "mention", "Ljava/lang/Class;");
-        }
+        call(Names.STATE_REACH, "read", OBJECT + OBJECT);
     }
 
     // ---- arrays
@@ -194,13 +203,11 @@ final class BarrierEmitter {
         call(Names.ARRAYS, "write", OBJECT + "I");
     }
 
-    /** In a library, turns the stack {@code array, index} into {@code array, array, index}. */
+    /** Turns the stack {@code array, index} into {@code array, array, index}. */
     void beforeElementRead() {
-        if (isOfLibrary) {
-            code.visitInsn(Opcodes.SWAP);
-            code.visitInsn(Opcodes.DUP_X1);
-            code.visitInsn(Opcodes.SWAP);
-        }
+        code.visitInsn(Opcodes.SWAP);
+        code.visitInsn(Opcodes.DUP_X1);
+        code.visitInsn(Opcodes.SWAP);
     }
 
     /** Has the element that was read copied if it is untracked. */
@@ -208,8 +215,8 @@ final class BarrierEmitter {
         if (isOfLibrary) {
             afterLoggedRead();
         } else {
-            code.visitInsn(Opcodes.DUP);
-            call(Names.LOG, "copyReadElement", OBJECT);
+            code.visitInsn(Opcodes.DUP_X1);
+            call(Names.LOG, "copyReadElement", OBJECT + OBJECT);
         }
     }
 
@@ -286,19 +293,18 @@ final class BarrierEmitter {
 
     /**
      * Emits a call of a static barrier method, and passes the undo log as the last argument if a local has it. The
-     * barriers of a library, and those for transient and ephemeral fields, always take it.
+     * barriers of a library, and those for transient fields and roots, always take it.
      */
     private void call(String owner, String name, String parameters) {
-        String target = isOfLibrary && owner.equals(Names.ARRAYS) ? Names.LIBRARY_LOG : owner;
         boolean passesLog = log >= 0
-                || target.equals(Names.LIBRARY_LOG)
-                || target.equals(Names.TRANSIENT_LOG)
-                || target.equals(Names.EPHEMERAL_PARTS);
+                || owner.equals(Names.LIBRARY_LOG)
+                || owner.equals(Names.TRANSIENT_LOG)
+                || owner.equals(Names.ROOTS);
         if (passesLog) {
             pushLog();
         }
         String descriptor = "(" + parameters + (passesLog ? Names.LOG_DESCRIPTOR : "") + ")V";
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, target, name, descriptor, false);
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, owner, name, descriptor, false);
         hasBarriers = true;
         writesArrays |= owner.equals(Names.ARRAYS);
     }

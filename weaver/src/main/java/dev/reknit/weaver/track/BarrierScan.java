@@ -20,6 +20,9 @@ final class BarrierScan extends ClassVisitor {
     private final BiPredicate<String, String> checkpointed;
     private final Map<String, Found> methods = new HashMap<>();
 
+    /** Null if the class has no checkpointed method. */
+    final @Nullable PartParameters parts;
+
     boolean takesLocks;
     boolean opensScopes;
 
@@ -53,6 +56,9 @@ final class BarrierScan extends ClassVisitor {
         this.escapes = escapes;
         this.open = open;
         this.checkpointed = checkpointed;
+        this.parts = type.methods().stream().anyMatch(each -> checkpointed.test(each.name(), each.descriptor()))
+                ? new PartParameters(type, open.index())
+                : null;
     }
 
     /** Returns the findings for a method, or null if the method needs no barriers. */
@@ -71,7 +77,7 @@ final class BarrierScan extends ClassVisitor {
         Barriers.Body body = new Barriers.Body(
                 type.version(), access, name, descriptor, Barriers.Body.NO_LOG, /* locals= */ 0, opens);
         LockBarriers locks = new LockBarriers(new MethodVisitor(api) {}, body);
-        Barriers barriers = new Barriers(locks, nest, escapes, open, body);
+        Barriers barriers = new Barriers(locks, nest, escapes, open, body).copying(parts);
         return new MethodVisitor(api, barriers) {
             private int line = -1;
 

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.StackEffects;
 import dev.reknit.weaver.track.TouchRules.Barrier;
 import java.util.HashSet;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>after a read of a field or an array element: copy the value if it is untracked;
  *   <li>before an array escapes: save all its elements;
  *   <li>before a call: report the operands that the callee may change without barriers ({@link TouchRules});
- *   <li>on entry to a lambda or checkpointed method: copy the parameters that are state.
+ *   <li>on entry to a lambda or checkpointed method: copy the parameters that are state;
+ *   <li>after receiving an entity: make it a root of the state.
  * </ul>
  *
  * <p>An object that the running method has created needs no barrier. Every rollback scope that is open now was already
@@ -54,8 +56,10 @@ final class Barriers extends Operands {
 
     private final Set<Label> catchBlocks = new HashSet<>();
     private boolean beginsCatchBlock;
-    /** Null in the dry run, and in a constructor. */
+    /** Null in a constructor, and in a class without checkpointed methods. */
     private @Nullable PartParameters parts;
+
+    private int notes;
 
     private int uses;
     private int stores;
@@ -129,16 +133,41 @@ final class Barriers extends Operands {
         for (Type each : Type.getArgumentTypes(body.descriptor())) {
             if (each.getSort() == Type.OBJECT && !Escapes.isValue(each)) {
                 emit.reportParameter(local);
-                if (parts != null && body.checkpointed() && !body.isStatic() && parts.includes(each)) {
-                    emit.reportPossiblePart(local);
-                }
+                reportRoot(each, local);
             }
             local += each.getSize();
         }
     }
 
-    /** Has a checkpointed method copy the arguments that may be parts of its state. */
-    Barriers copying(PartParameters selected) {
+    private void reportRoot(Type parameter, int local) {
+        if (parts == null) {
+            return;
+        } else if (!body.checkpointed()) {
+            if (parts.isEntity(parameter)) { // As in find(id).ifPresent(...).
+                emit.reportEntity(local, openFields.type().name());
+            }
+            return;
+        }
+        if (!RawClassFile.isPlatform(parameter.getInternalName())
+                || parameter.getInternalName().equals(Names.OBJECT)) {
+            emit.reportArgument(local, "argument");
+        } else if (parts.keepsArguments(body.name(), body.descriptor())) {
+            emit.reportArgument(local, "unrestored");
+        }
+        if (!body.isStatic() && parts.includes(parameter)) {
+            emit.reportArgument(local, "possiblePart");
+        }
+    }
+
+    /** Reports the result on top of the stack if it may be an entity. */
+    private void reportResult(Type result) {
+        if (parts != null && !body.isConstructor() && parts.isEntity(result)) {
+            emit.afterEntity(openFields.type().name());
+        }
+    }
+
+    /** Has the methods of a class with checkpointed methods report the objects that may be state. */
+    Barriers copying(@Nullable PartParameters selected) {
         parts = selected;
         return this;
     }
@@ -222,7 +251,7 @@ final class Barriers extends Operands {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             emit.afterUnloggedRead();
         } else if ((isLoggedAndMayHoldUntracked(owner, name, descriptor)
-                        || isReferenceOfLibrary(owner, name, descriptor))
+                        || (openFields.index().weavesLibrary() && isReferenceOfState(owner, name, descriptor)))
                 && !isNew(operand(0))) {
             emit.beforeLoggedRead();
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
@@ -237,14 +266,18 @@ final class Barriers extends Operands {
         }
     }
 
+    /** The note of such a read only spares a search. So it gives no method a second body, and a long one omits it. */
     private void readOtherField(String owner, String name, String descriptor) {
-        EphemeralField ephemeral = isReportable(operand(0)) ? openFields.ephemeral(owner, name) : null;
-        if (ephemeral != null) {
+        boolean isNoted = body.log() >= 0
+                && isReportable(operand(0))
+                && isReferenceOfState(owner, name, descriptor)
+                && notes++ < MAX_USES;
+        if (isNoted) {
             emit.beforeUnloggedRead();
         }
         super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
-        if (ephemeral != null) {
-            emit.afterEphemeralRead(ephemeral);
+        if (isNoted) {
+            emit.afterStateRead();
         }
     }
 
@@ -258,10 +291,8 @@ final class Barriers extends Operands {
         return declaring != null && declaring.uncertain().contains(name);
     }
 
-    /** A library reports each reference in its state, also to an array, which tells a rollback what is state. */
-    private boolean isReferenceOfLibrary(String owner, String name, String descriptor) {
-        return openFields.index().weavesLibrary()
-                && descriptor.length() > 1
+    private boolean isReferenceOfState(String owner, String name, String descriptor) {
+        return descriptor.length() > 1
                 && !FieldChoice.forTypeQueries(openFields.index()).needsNoCopy(descriptor)
                 && (nest.declaring(owner, name, descriptor) != null || openFields.isCopied(owner, name, descriptor));
     }
@@ -412,7 +443,9 @@ final class Barriers extends Operands {
             construction.recordNew();
         }
         super.visitTypeInsn(opcode, type);
-        if (opcode == Opcodes.ANEWARRAY) {
+        if (opcode == Opcodes.CHECKCAST) { // The result of a generic method.
+            reportResult(Type.getObjectType(type));
+        } else if (opcode == Opcodes.ANEWARRAY) {
             afterArrayCreation(1, !type.equals(Names.OBJECT)); // Most arrays of objects hold variable arguments.
         }
     }
@@ -431,7 +464,7 @@ final class Barriers extends Operands {
         afterArrayCreation(dimensions, /* isBarrier= */ true);
     }
 
-    /** A library's arrays are left to {@code LibraryParts}, which knows of all that it has written. */
+    /** A library logs its writes to new arrays too, and so needs no barrier here. */
     private void afterArrayCreation(int dimensions, boolean isBarrier) {
         if (!openFields.index().weavesLibrary()) {
             emit.afterArrayCreation(dimensions, isBarrier);
@@ -470,6 +503,7 @@ final class Barriers extends Operands {
         if (use != null) {
             emit.uses.after(use);
         }
+        reportResult(Type.getReturnType(descriptor));
         if (reportsCreation) {
             emit.afterUntrackedCreation();
         }
@@ -500,6 +534,8 @@ final class Barriers extends Operands {
         Type[] arguments = Type.getArgumentTypes(descriptor);
         if (owner.equals("java/lang/reflect/Array") && name.startsWith("set")) {
             emit.saveEscapingArguments(arguments, 0); // Array.set declares its array as an Object.
+        } else if (owner.equals("java/lang/foreign/MemorySegment") && descriptor.endsWith("JLjava/lang/Object;II)V")) {
+            emit.saveEscapingArguments(arguments, arguments.length - 3); // So does the method that copies into one.
         } else if (owner.equals("java/util/Arrays")
                 && name.equals("stream")
                 && arguments.length == 1

@@ -8,7 +8,6 @@ import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.Optional;
 import net.bytebuddy.jar.asm.Opcodes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the accesses to fields that are not logged, such as public or inherited ones, in an application with durable
@@ -81,20 +80,6 @@ record OpenFields(ClassModel type, TrackedNest nest, ClassIndex index) {
         return !RawClassFile.isPlatform(owner)
                 && !index.weavesLibrary()
                 && field(owner, name).filter(State::isNotStored).isPresent();
-    }
-
-    /** Returns the field if it is ephemeral, and its reads need a barrier. A library's are left to the runtime. */
-    @Nullable
-    EphemeralField ephemeral(String owner, String name) {
-        ClassModel declarer = RawClassFile.isPlatform(owner) || index.weavesLibrary()
-                ? null
-                : declarer(owner, name).orElse(null);
-        return declarer == null
-                ? null
-                : declarer.field(name)
-                        .filter(each -> each.role() == FieldRole.EPHEMERAL && !each.isOfEphemeralClass())
-                        .map(each -> EphemeralField.of(each, declarer, type, index))
-                        .orElse(null);
     }
 
     private Optional<FieldModel> field(String owner, String name) {

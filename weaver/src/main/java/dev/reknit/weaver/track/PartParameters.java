@@ -3,23 +3,28 @@ package dev.reknit.weaver.track;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.state.StateTypes;
+import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.RawClassFile;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Selects the parameters of a class's checkpointed methods that may receive an object of its state. */
+/** Selects the parameters and results by which the methods of a class may receive an object of its state. */
 final class PartParameters {
     private final ClassModel type;
     private final ClassIndex index;
 
     /** The classes that the state declares, except those of the JDK; null until they are needed. */
     private @Nullable Set<String> declared;
+
+    private final Map<String, Boolean> entities = new HashMap<>();
 
     PartParameters(ClassModel type, ClassIndex index) {
         this.type = type;
@@ -41,6 +46,27 @@ final class PartParameters {
                 && !is(name, "java/util/Collection")
                 && !is(name, "java/util/Map")
                 && isInField(parameter, each -> State.has(each) || State.isNotStored(each));
+    }
+
+    /** Returns whether a type is that of an entity: the state declares it, or it has checkpointed methods of its own. */
+    boolean isEntity(Type received) {
+        if (received.getSort() != Type.OBJECT || RawClassFile.isPlatform(received.getInternalName())) {
+            return false;
+        }
+        return entities.computeIfAbsent(
+                received.getInternalName(),
+                name -> includes(received)
+                        || index.find(name).stream()
+                                .flatMap(each -> index.withSuperclasses(each).stream())
+                                .flatMap(each -> each.methods().stream())
+                                .anyMatch(StateWrites::isAnnotated));
+    }
+
+    /** Returns whether a method declares {@code arguments = false}. */
+    boolean keepsArguments(String name, String descriptor) {
+        return type.method(name.substring(name.lastIndexOf('$') + 1), descriptor).stream()
+                .flatMap(each -> each.annotations().stream())
+                .anyMatch(each -> Boolean.FALSE.equals(each.values().get("arguments")));
     }
 
     /** Returns whether the type of a field of the state mentions a class. */

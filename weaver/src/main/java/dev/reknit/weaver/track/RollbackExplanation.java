@@ -20,7 +20,8 @@ import net.bytebuddy.jar.asm.Type;
 final class RollbackExplanation {
     /** The declared types that may hold a tracked collection. */
     private static final Set<String> TRACKABLE_COLLECTIONS =
-            Set.of(("Collection,List,Set,SortedSet,NavigableSet,Queue,Deque,Map,"
+            Set.of(("Collection,SequencedCollection,SequencedSet,SequencedMap,"
+                            + "List,Set,SortedSet,NavigableSet,Queue,Deque,Map,"
                             + "SortedMap,NavigableMap,AbstractCollection,AbstractList,AbstractSequentialList,AbstractSet,"
                             + "AbstractQueue,AbstractMap,ArrayList,LinkedList,ArrayDeque,PriorityQueue,HashMap,LinkedHashMap,"
                             + "TreeMap,EnumMap,HashSet,LinkedHashSet,TreeSet,BitSet,concurrent/ConcurrentMap,"
@@ -141,8 +142,11 @@ final class RollbackExplanation {
         if (!RawClassFile.isPlatform(name)) {
             return logsChanges.test(name);
         }
-        return name.startsWith("java/util/")
-                ? TRACKABLE_COLLECTIONS.contains(name.substring("java/util/".length()))
-                : verdict.kind() == Kind.UNKNOWN;
+        return name.startsWith("java/util/") ? isTrackable(name) : verdict.kind() == Kind.UNKNOWN;
+    }
+
+    /** Returns whether a declared type may hold a tracked collection. */
+    static boolean isTrackable(String name) {
+        return name.startsWith("java/util/") && TRACKABLE_COLLECTIONS.contains(name.substring("java/util/".length()));
     }
 }

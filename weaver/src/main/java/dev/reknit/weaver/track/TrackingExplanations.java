@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +65,7 @@ final class TrackingExplanations {
     List<Role> roles(ClassModel type, Set<String> stateTypes, LibraryClasses libraries) {
         List<Role> roles = new ArrayList<>();
         type.fields().stream()
-                .filter(each -> !State.has(each))
+                .filter(each -> !State.has(each) && (!each.isStatic() || mayHoldTracked(each, stateTypes)))
                 .forEach(each -> roles.add(new Role(each.name(), each.role())));
         for (String name : new TreeSet<>(stateTypes)) {
             // The internals of libraries that the runtime supports by name, such as Guava, are left out.
@@ -72,12 +73,22 @@ final class TrackingExplanations {
                 ClassModel part = index.find(name).orElseThrow();
                 index.withSuperclasses(part).stream()
                         .flatMap(each -> each.fields().stream())
+                        .filter(each -> !each.isStatic())
                         .forEach(each -> roles.add(new Role(
                                 part.binaryName() + '.' + each.name(), UnwovenHolder.role(each, part, index))));
             }
         }
-        roles.removeIf(each -> each.role() == FieldRole.STATIC || each.role() == FieldRole.GENERATED);
+        roles.removeIf(each -> each.role() == FieldRole.GENERATED);
         return roles;
+    }
+
+    /** Returns whether a static field may hold an array, a collection or an entity, whose changes a rollback leaves. */
+    private static boolean mayHoldTracked(FieldModel field, Set<String> stateTypes) {
+        String type = Type.getType(field.descriptor()).getInternalName();
+        return !field.isGenerated()
+                && (field.access() & Opcodes.ACC_SYNTHETIC) == 0
+                && !stateTypes.isEmpty()
+                && (type.startsWith("[") || RollbackExplanation.isTrackable(type) || stateTypes.contains(type));
     }
 
     /** Completes "is copied, since". In the last clause, "that" is the fact that the class is checkpointed state. */

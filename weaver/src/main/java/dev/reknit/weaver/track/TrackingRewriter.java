@@ -345,8 +345,6 @@ public final class TrackingRewriter extends ClassVisitor {
 
     /** Writes the bodies with barriers. */
     private final class ScopedBodies extends ClassVisitor {
-        private final PartParameters parts = new PartParameters(type, index);
-
         ScopedBodies() {
             super(OpenedClassReader.ASM_API);
         }
@@ -383,7 +381,7 @@ public final class TrackingRewriter extends ClassVisitor {
             return new ScopedBody(
                     new Barriers(new LockBarriers(code, body), nest, escapes, openFields, body)
                             .omittingUses(found.omitsUses())
-                            .copying(parts),
+                            .copying(scan.parts),
                     log);
         }
     }

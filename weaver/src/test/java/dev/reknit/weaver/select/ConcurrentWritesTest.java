@@ -6,7 +6,6 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
-import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -263,25 +263,47 @@ class ConcurrentWritesTest {
         }
     }
 
+    static class Stock {
+        int sold;
+
+        @Checkpointed
+        void sell() {
+            sold++;
+        }
+
+        int size() {
+            return sold;
+        }
+    }
+
     static class Cart {
-        @Checkpointed
-        void direct(Inventory inventory) {
-            inventory.sell("order");
+        final Stock given;
+        final Stock own = new Stock();
+
+        Cart(Stock stock) {
+            given = stock;
         }
 
         @Checkpointed
-        void inLambda(Inventory inventory, List<String> all) {
-            all.forEach(each -> inventory.sell(each.trim()));
+        void direct() {
+            given.sell();
         }
 
         @Checkpointed
-        int reading(Inventory inventory) {
-            return inventory.size();
+        void inLambda(List<String> all) {
+            all.forEach(_ -> given.sell());
+        }
+
+        @Checkpointed
+        int harmless(Stock argument) {
+            own.sell();
+            argument.sell();
+            return given.size();
         }
 
         @Atomic
-        void atomic(Inventory inventory) {
-            inventory.sell("order");
+        void atomic() {
+            given.sell();
         }
     }
 
@@ -289,9 +311,8 @@ class ConcurrentWritesTest {
     void plainWriter_isReportedOnlyForTheSameState() {
         assertThat(refused(Account.class)).containsExactly("field", "element", "key", "atomic");
         assertThat(refused(Annotated.class)).isEmpty();
-        assertThat(warned(Unlocked.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY)).containsExactly("flush");
-        assertThat(warned(SingleThreaded.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY))
-                .isEmpty();
+        assertThat(refused(Unlocked.class)).containsExactly("flush");
+        assertThat(refused(SingleThreaded.class)).isEmpty();
     }
 
     @Test
@@ -301,13 +322,13 @@ class ConcurrentWritesTest {
 
     @Test
     void threadSafeObject_isReportedIfItIsGivenStateAndWritten() {
-        assertThat(warned(Service.class, WeaveCode.STATE_WRITTEN_CONCURRENTLY)).containsExactly("writing");
+        assertThat(refused(Service.class)).containsExactly("writing");
     }
 
     @Test
-    void nestedCall_isReportedIfItWritesAnotherObjectWithoutAtomic() {
-        assertThat(warned(Cart.class, WeaveCode.NESTED_CALL_NOT_ATOMIC)).containsExactly("direct", "inLambda");
-        assertThat(warned(Inventory.class, WeaveCode.NESTED_CALL_NOT_ATOMIC)).containsExactly("forward");
+    void nestedCall_isReportedIfItWritesAGivenObjectWithoutAtomic() {
+        assertThat(refused(Cart.class)).containsExactly("direct", "inLambda");
+        assertThat(refused(Inventory.class)).isEmpty();
     }
 
     @Test
@@ -329,15 +350,14 @@ class ConcurrentWritesTest {
                 .isZero();
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
-            assertThat(warned(loader.loadClass("Level0"), WeaveCode.STATE_WRITTEN_CONCURRENTLY))
-                    .containsExactly("call");
+            assertThat(refused(loader.loadClass("Level0"))).containsExactly("call");
         }
     }
 
     private static List<String> refused(Class<?> type) {
         return problemsOf(type).stream()
                 .filter(each -> each.severity() == Problem.Severity.ERROR)
-                .filter(each -> each.message().endsWith("annotate those methods with @Checkpointed too"))
+                .filter(each -> !each.member().isEmpty())
                 .map(each -> each.member().replaceAll("\\(.*", ""))
                 .toList();
     }
@@ -348,14 +368,45 @@ class ConcurrentWritesTest {
         return Weaver.standard().weave(bytes, index).report().problems();
     }
 
-    private static List<String> warned(Class<?> type, WeaveCode code) {
-        List<Problem> problems = problemsOf(type);
-        assertThat(problems)
-                .filteredOn(each -> !each.member().isEmpty())
-                .noneMatch(each -> each.severity() == Problem.Severity.ERROR);
-        return problems.stream()
-                .filter(each -> each.code() == code)
-                .map(each -> each.member().replaceAll("\\(.*", ""))
-                .toList();
+    @Test
+    void awaitedTask_isRefusedIfItWritesAnElementOfTheState() {
+        assertThat(refused(Catalog.class)).containsExactly("byLambda", "byReference", "byLoop");
+    }
+
+    static class Item {
+        private String name = "";
+
+        void rename() {
+            name += "!";
+        }
+    }
+
+    static class Catalog {
+        final List<Item> items = new ArrayList<>();
+
+        @Checkpointed
+        void byLambda() {
+            items.parallelStream().forEach(each -> each.name += "!");
+        }
+
+        @Checkpointed
+        void byReference() {
+            items.parallelStream().forEach(Item::rename);
+        }
+
+        @Checkpointed
+        void byLoop() {
+            for (Item each : items) {
+                CompletableFuture.runAsync(each::rename).join();
+            }
+        }
+
+        @Checkpointed
+        void ownObjects() {
+            items.addAll(items.parallelStream()
+                    .map(_ -> new Item())
+                    .peek(Item::rename)
+                    .toList());
+        }
     }
 }

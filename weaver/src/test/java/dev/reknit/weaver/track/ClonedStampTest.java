@@ -29,10 +29,11 @@ class ClonedStampTest {
                 @dev.reknit.Checkpointed void addBoth() { add(); own++; }
                 @dev.reknit.Checkpointed public void run() {
                     addBoth();
-                    Thread other = new Thread(() -> copy = (Heir) clone());
+                    Heir[] made = new Heir[1];
+                    Thread other = new Thread(() -> made[0] = (Heir) clone());
                     other.start();
                     try { other.join(); } catch (InterruptedException e) { throw new AssertionError(e); }
-                    last = copy;
+                    last = copy = made[0];
                     copy.add();
                     copy.own = 7;
                 }

@@ -18,6 +18,7 @@ class NestAccessorsTest {
             package a;
             public class Tables implements Runnable {
                 private int sum;
+                private final int[][] tables = {Squares.TABLE};
                 private static final class Squares {
                     private static final int[] TABLE = {0, 1, 4, 9};
                     static int[] open() { return TABLE; }

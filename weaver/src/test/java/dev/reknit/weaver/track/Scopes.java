@@ -3,6 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Scope;
+import dev.reknit.runtime.state.StateRoots;
 import java.lang.invoke.MethodHandles;
 
 /** Opens scopes around code, as a woven method does. */
@@ -20,7 +21,12 @@ final class Scopes {
     void call() {}
 
     static void rolledBack(Object self, Body body) {
+        rolledBackWith(self, self, body);
+    }
+
+    static void rolledBackWith(Object self, Object argument, Body body) {
         Scope scope = GATE.open(self, null);
+        StateRoots.argument(argument, scope.log());
         Throwable failure = new Exception("to be rolled back");
         try {
             body.run();

@@ -67,7 +67,7 @@ class TrackingTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void scopeOfAnotherObjectFails_nothingHasChanged(Class<?> type) throws Exception {
+    void scopeOfAnotherObjectFails_itsEntityHasNotChanged(Class<?> type) throws Exception {
         Scenario tracked = tracked(type);
         Scenario other = tracked(FieldCases.Primitives.class);
         if (dev.reknit.runtime.state.CopyRules.isCopied(tracked)) {
@@ -75,7 +75,7 @@ class TrackingTest {
         }
         tracked.change();
         String before = tracked.state();
-        Scopes.rolledBack(other, tracked::change);
+        Scopes.rolledBackWith(other, tracked, tracked::change);
         assertThat(tracked.state()).isEqualTo(before);
     }
 

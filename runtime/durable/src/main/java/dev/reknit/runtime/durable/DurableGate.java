@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.StandInScope;
 import dev.reknit.runtime.WeavingFormat;
@@ -97,7 +98,7 @@ public final class DurableGate {
      * @throws IllegalStateException always
      */
     public static void refuse(String why) {
-        throw new IllegalStateException(why);
+        throw new RefusedCallException(why);
     }
 
     /**

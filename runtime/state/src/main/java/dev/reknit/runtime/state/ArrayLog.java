@@ -3,6 +3,7 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.state.codecs.ElementsCodec;
 import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.lang.reflect.Array;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -135,11 +136,8 @@ public final class ArrayLog {
 
     private static void copyReferenced(@Nullable Object[] references, UndoLog log) {
         for (Object each : references) {
-            if (each != null && each.getClass().isArray()) {
-                all(each, log);
-            } else {
-                UndoLog.copyRead(CopyRules.hasWovenLibraries ? references : null, each, log);
-            }
+            UndoLog.copyReadElement(references, each, log);
+            all(each, log);
         }
     }
 
@@ -239,6 +237,13 @@ public final class ArrayLog {
                 reportElement(array, i, to);
             }
         }
+    }
+
+    /** Returns whether an array differs from its copy in any element. */
+    static boolean isChanged(Object array, @Nullable Object copy) {
+        return array instanceof Object[] references
+                ? !Arrays.equals(references, (Object[]) copy, (one, other) -> one == other ? 0 : 1)
+                : !Objects.deepEquals(array, copy);
     }
 
     public static boolean differs(Object array, Object before) {

@@ -1,13 +1,9 @@
 package dev.reknit.runtime.state;
 
-import static dev.reknit.runtime.state.IdentitySets.emptied;
-import static dev.reknit.runtime.state.IdentitySets.newSet;
-
 import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,13 +57,7 @@ public final class ArrayMarks {
 
     private int entryCount;
 
-    final EphemeralParts ephemeral = new EphemeralParts();
     final NewArrays created;
-
-    /** The new arrays that have entries because the scope {@code loggedNewIn} may be replayed. */
-    private Set<Object> loggedNew = newSet();
-
-    private long loggedNewIn;
 
     /** Receives the writes that are skipped, so that they are not taken for writes to another array; null at first. */
     private ThreadWrites.@Nullable OfArray unlogged;
@@ -127,15 +117,8 @@ public final class ArrayMarks {
 
     /** Returns whether a write needs no entry, because the innermost scope has created the array. */
     boolean skipsWrite(Object array) {
-        if (!created.contains(array)) {
-            return false;
-        }
-        if (log.newObjects.mayBeReplayed()) { // A stored hash includes the entries of new arrays.
-            if (loggedNewIn != log.scopeEpoch()) {
-                forgetLoggedNew();
-                loggedNewIn = log.scopeEpoch();
-            }
-            loggedNew.add(array);
+        // The stored hash of a call that may be replayed includes the entries of new arrays.
+        if (!created.contains(array) || log.newObjects.mayBeReplayed()) {
             return false;
         }
         unlogged = unlogged != null ? unlogged : log.threads.newArray();
@@ -143,24 +126,9 @@ public final class ArrayMarks {
         return true;
     }
 
-    /** Has the rollback of the innermost scope spare the arrays that are new or ephemeral. */
-    void spare(LogScope scope) {
-        ephemeral.spare(scope);
-        if (loggedNewIn == log.scopeEpoch() && !log.scopes().isWithinReplayedCall(scope)) {
-            log.rollback().spared.addAll(loggedNew);
-        }
-    }
-
     /** Has all arrays count as old from now on, because a store may have saved them. */
     void forgetNew() {
         created.clear();
-        forgetLoggedNew();
-    }
-
-    private void forgetLoggedNew() {
-        if (!loggedNew.isEmpty()) { // Each call ends here, and storing a reference costs a barrier of the collector.
-            loggedNew = emptied(loggedNew, MAX_RETAINED);
-        }
     }
 
     // ---- writes
@@ -337,7 +305,6 @@ public final class ArrayMarks {
 
     void clear() {
         forgetLast();
-        ephemeral.clear();
         if (!overBudget.isEmpty()) {
             overBudget.clear();
         }

@@ -108,11 +108,10 @@ abstract class CopyingScope extends Scope {
                 capture.root(argument, plan.parameter(i));
                 log.threads.copiedRoot(argument, runAndLog(capture), depth);
             }
-            if (plan.arguments()) {
-                noteRoot(argument);
+            if (plan.arguments() || argument instanceof Tracked) {
+                log.roots.add(argument);
             }
         }
-        noteRoot(self);
     }
 
     /** Even if the plan does not roll back arguments, one that an enclosing scope has copied counts as state. */
@@ -176,7 +175,7 @@ abstract class CopyingScope extends Scope {
     private boolean copyIfPart(CommitListener owner, Object object) {
         boolean isPart = owner.mayHave(object);
         if (isPart) {
-            noteAsState(object);
+            log.roots.add(object);
             copy(object);
         }
         return isPart;
@@ -184,41 +183,18 @@ abstract class CopyingScope extends Scope {
 
     /** Handles an object that code has read. Returns false if no object of its class needs that. */
     boolean reach(@Nullable Object holder, Object object) {
-        boolean isCopied = CopyRules.isCopied(object);
-        boolean mayBeOfLibrary = CopyRules.hasWovenLibraries
-                && (isCopied || object instanceof TrackedCollection || CopyRules.isOfWovenLibrary(object));
-        if (mayBeOfLibrary) {
-            log.scopes().libraryParts().read(holder, object, isCopied);
-        }
-        boolean needsCopy = isCopied || CopyRules.hasTransients(object);
+        boolean needsCopy = CopyRules.needsCopy(object);
         if (needsCopy) {
             copyOnRead(object, holder);
         }
-        return needsCopy || mayBeOfLibrary;
+        return needsCopy;
     }
 
-    /** Notes an object at which the state of this call begins, for the searches of a rollback. */
-    private void noteRoot(@Nullable Object root) {
-        if (CopyRules.hasWovenLibraries && root != null) {
-            log.scopes().libraryParts().read(/* holder= */ null, root, CopyRules.isCopied(root));
-        }
-        noteAsState(root);
-    }
-
-    private void noteAsState(@Nullable Object object) {
-        ArgumentParts arguments = log.scopes().argumentParts;
-        if (arguments != null) {
-            arguments.roots.add(object);
-        }
-    }
-
-    /** Copies an argument that {@linkplain ArgumentParts may be state}, without the objects that cannot be restored. */
-    GraphSnapshot copyPossiblePart(Object argument) {
+    /** Copies an argument that may be state, without the objects that cannot be restored. */
+    void copyPossiblePart(Object argument) {
         Capture capture = newCapture(Objects.requireNonNull(plan)).optional();
         capture.root(argument, "argument");
-        GraphSnapshot snapshot = runAndLog(capture);
-        log.threads.copiedRoot(argument, snapshot, depth);
-        return snapshot;
+        log.threads.copiedRoot(argument, runAndLog(capture), depth);
     }
 
     /** Copies an untracked object that code has read, unless this call needs no copy of it. */
@@ -234,8 +210,9 @@ abstract class CopyingScope extends Scope {
         // replayed still makes the copy, because the hashes that earlier releases have stored depend on it.
         boolean isViewOfTracked = SynchronizedViews.unwrap(object) != object;
         if (!isViewOfTracked || log.scopes().mayBeReplayed()) {
-            noteAsState(object);
             copy(object, holder);
+        } else {
+            StateReach.read(object, SynchronizedViews.unwrap(object), log);
         }
     }
 
@@ -251,9 +228,22 @@ abstract class CopyingScope extends Scope {
     /** Like {@link #copy(Object)}, given the object from which it was read, if that is known. */
     void copy(Object object, @Nullable Object holder) {
         Object from = opening ? receiver() : holder;
+        if (opening && from != null) {
+            StateReach.read(from, object, log);
+        }
+        if (hasCopied(object)
+                || !((ConstantTables.includes(object) && !log.newObjects.mayBeReplayed())
+                        || log.caches.defers(object, from, readsTransient, this))) {
+            copyNow(object, holder, readsTransient);
+        }
+    }
+
+    /** Like {@link #copy(Object, Object)}, also for a cache whose copy was deferred. */
+    void copyNow(Object object, @Nullable Object holder, boolean isInTransientField) {
+        Object from = opening ? receiver() : holder;
         if (hasCopied(object)) {
             log.interim().accessedAgain(object); // A nested journaled call may need the changes since the copy.
-        } else if (readsTransient
+        } else if (isInTransientField
                 || TransientLog.isUnsaved(holder)
                 || TransientLog.isUnsaved(object)
                 || (CopyRules.hasTransients(object) && !CopyRules.isCopied(object))) {

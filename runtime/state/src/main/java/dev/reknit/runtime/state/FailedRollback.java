@@ -43,14 +43,7 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
         HeapReserve.beginRollback();
         try {
             List<RestoreFailure> failures = new ArrayList<>(0);
-            if (CopyRules.hasWovenLibraries) {
-                log.scopes().libraryParts().spareOthers(scope);
-            }
-            ArgumentParts arguments = log.scopes().argumentParts;
-            if (arguments != null) {
-                arguments.findOthers(scope);
-            }
-            log.arrays().spare(scope);
+            log.reach.spareOthers(scope);
             log.threads.rollBack(scope, failures, handsOver);
             if (isPendingIn(scope)) {
                 cause = null;

@@ -427,6 +427,11 @@ public abstract class HeldLocks {
         locks.forEach(to);
     }
 
+    /** Returns the objects that this transaction has locked. */
+    final List<Object> lockedObjects() {
+        return lockedObjects;
+    }
+
     public final void recordWrites(UndoLog log) {
         for (int i = 0; i < locks.size(); i++) {
             locks.get(i).recordWrites(log);

@@ -1,11 +1,10 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.codecs.Libraries;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The barriers that the code of a woven library calls instead of those of {@link UndoLog} and {@link ArrayLog}. They
- * log the same changes, and also tell {@link LibraryParts} that a library has made them. A {@code log} is null outside
- * of scopes.
+ * The barriers that only the code of a woven library calls. A {@code log} is null outside of scopes.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -33,48 +32,31 @@ public final class LibraryLog {
     /** Called after a read of a field or an array element. Copies the value if it is untracked. */
     public static void read(Object holder, @Nullable Object value, @Nullable UndoLog log) {
         if (log != null && value != null && !(value instanceof String)) {
-            log.scopes().libraryParts().readByLibrary(holder, value);
+            StateReach.read(holder, value, log);
+            copy(holder, value, log);
         }
     }
 
     /** Called before a write to a field that is not logged. Copies its object, unless the call has created that. */
     public static void assigning(@Nullable Object target, @Nullable UndoLog log) {
         if (log != null && target instanceof Marked marked && NewObjects.logs(marked, log)) {
-            log.scopes().libraryParts().readByLibrary(target, target);
+            copy(target, target, log);
         }
     }
 
-    /** As {@link ArrayLog#write(Object, int, UndoLog)}. */
-    public static void write(@Nullable Object array, int index, @Nullable UndoLog log) {
-        if (log != null) {
-            log.scopes().libraryParts().writing(array);
-            ArrayLog.write(array, index, log);
+    /** Copies an untracked object. An array logs its elements instead. */
+    private static void copy(Object holder, Object value, UndoLog log) {
+        if (!value.getClass().isArray() && CopyRules.isCopied(value) && !isLeftOut(holder, value, log)) {
+            log.scopes().innermost().copyOnRead(value, holder);
         }
     }
 
-    /** As {@link ArrayLog#all(Object, UndoLog)}. */
-    public static void all(@Nullable Object array, @Nullable UndoLog log) {
-        if (log != null) {
-            log.scopes().libraryParts().writing(array);
-            ArrayLog.all(array, log);
-        }
-    }
-
-    /** As {@link ArrayLog#reading}. */
-    public static void reading(@Nullable Object array, @Nullable UndoLog log) {
-        if (log != null) {
-            log.scopes().libraryParts().writing(array);
-            ArrayLog.reading(array, log);
-        }
-    }
-
-    /** As {@link ArrayLog#arraycopy(Object, int, Object, int, int, UndoLog)}. */
-    public static void arraycopy(Object from, int at, Object to, int toAt, int count, @Nullable UndoLog log) {
-        if (log != null) {
-            log.scopes().libraryParts().writing(to);
-            ArrayLog.arraycopy(from, at, to, toAt, count, log);
-        } else {
-            System.arraycopy(from, at, to, toAt, count);
-        }
+    /** A copy of the unwoven library would skip a transient resource, and would not see the stream of a new parser. */
+    private static boolean isLeftOut(Object holder, Object value, UndoLog log) {
+        boolean isRefused = CapturableTypes.isRefused(value.getClass());
+        return (isRefused
+                        && holder instanceof Marked marked
+                        && log.newObjects.isBornSince(log.scopeEpoch(), marked.reknit$birth()))
+                || ((isRefused || Libraries.isResource(value)) && Libraries.holdsInTransientField(holder, value));
     }
 }

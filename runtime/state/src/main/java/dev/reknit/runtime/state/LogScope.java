@@ -131,6 +131,7 @@ public final class LogScope extends CopyingScope {
         isInReadOnly = plan.readOnly() || (depth > 0 && log.scope(depth - 1).isInReadOnly);
         startPosition = log.endPosition();
         log.threads.opening(depth);
+        log.roots.opening(depth);
         arrayEntriesBefore = log.arrays().entryCount();
 
         copied = null;
@@ -598,6 +599,7 @@ public final class LogScope extends CopyingScope {
             }
             compensations.end(outer.compensations);
             log.threads.handedOver(depth);
+            log.roots.handOver(this);
         }
     }
 

@@ -154,6 +154,10 @@ public final class NewObjects {
         return birth >= BORN && log.epochs().isWithin(epoch, epochOf(birth));
     }
 
+    boolean isBornInOutermostCall(long birth) {
+        return birth >= BORN && log.isOfOutermostCall(epochOf(birth));
+    }
+
     private boolean isLasting(Marked object) {
         return ChangeTracker.hasNumber(object) || (lasting != null && lasting.contains(object));
     }

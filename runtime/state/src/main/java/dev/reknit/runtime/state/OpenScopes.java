@@ -14,16 +14,6 @@ public final class OpenScopes {
     private final List<LogScope> scopes = new ArrayList<>();
     private int depth;
 
-    /** Null until this thread has used a woven library in a scope. */
-    private @Nullable LibraryParts libraryParts;
-
-    /** Null until the outermost call has copied an argument that may be a part of the state. */
-    @Nullable
-    ArgumentParts argumentParts;
-
-    @Nullable
-    ArgumentParts spareArgumentParts;
-
     /** See {@link TransientLog#keep}. */
     boolean keepsTransients;
 
@@ -46,20 +36,6 @@ public final class OpenScopes {
     /** Pops the innermost scope. */
     void closed() {
         depth--;
-        if (libraryParts != null && depth == 0) {
-            libraryParts.clear();
-        }
-        if (argumentParts != null && depth == 0) {
-            spareArgumentParts = argumentParts.emptied();
-            argumentParts = null;
-        }
-    }
-
-    LibraryParts libraryParts() {
-        if (libraryParts == null) {
-            libraryParts = new LibraryParts(log);
-        }
-        return libraryParts;
     }
 
     int depth() {

@@ -41,7 +41,7 @@ public final class Rollback {
     private Set<Object> left = Set.of();
 
     /**
-     * The objects whose remaining entries are not undone: new ones, and lists in which another thread has moved
+     * The objects whose remaining entries are not undone: new ones, those outside the state, and lists in which another thread has moved
      * elements.
      */
     final Set<Object> spared = Collections.newSetFromMap(new IdentityHashMap<>(0));
@@ -79,14 +79,7 @@ public final class Rollback {
 
     /** Decides which changes stay because of other threads, and removes their touches. */
     void separate(List<Touch> touched) {
-        ArgumentParts arguments = log.scopes().argumentParts;
-        Set<Object> unrestored = spared;
-        if (arguments != null && !arguments.outsideState.isEmpty()) { // Their tracked changes are still undone.
-            unrestored = Collections.newSetFromMap(new IdentityHashMap<>());
-            unrestored.addAll(spared);
-            unrestored.addAll(arguments.outsideState);
-        }
-        left = log.threads.decide(failures, touched, unrestored);
+        left = log.threads.decide(failures, touched, spared);
     }
 
     /** Undoes, counts and drops the newest entry. */
@@ -115,15 +108,12 @@ public final class Rollback {
         }
         EntryCursor entry = new EntryCursor(log, 0);
         entry.next();
-        return spared.contains(entry.changed()) || (keepsTransients && entry.isOfTransient());
+        return spared.contains(entry.target()) || (keepsTransients && entry.isOfTransient());
     }
 
-    /** Returns whether an object keeps its changes, because it is an argument, ephemeral or a library's. */
+    /** Returns whether an object keeps its changes, because no root of the call leads to it. */
     public boolean isOutsideState(Object object) {
-        ArgumentParts arguments = log.scopes().argumentParts;
-        return (arguments != null && arguments.outsideState.contains(object))
-                || log.arrays().ephemeral.isSpared(object)
-                || (CopyRules.hasWovenLibraries && log.scopes().libraryParts().isSpared(object));
+        return log.reach.isOutside(object);
     }
 
     /** Records that both the failed call and another thread have written an object. {@code place} may be unknown. */

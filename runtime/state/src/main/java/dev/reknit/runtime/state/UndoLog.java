@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Scopes</h2>
  *
  * <p>Each checkpointed call opens a {@linkplain LogScope scope}. If the call fails, the entries of its scope are
- * undone. If it returns, they belong to the enclosing scope. A scope undoes every change of its thread, not only
- * changes to objects that are reachable from the receiver: testing reachability would require a traversal of the state.
+ * undone. If it returns, they belong to the enclosing scope. A scope logs every change of its thread, and
+ * {@link StateReach} decides at a rollback which of the changed objects are state.
  *
  * <p>When an inner scope ends, an entry is dropped if the enclosing scope has an older one for the same location. So a
  * call that makes a million nested calls does not log a field a million times. Only the directly enclosing scope
@@ -132,6 +132,9 @@ public final class UndoLog extends EntryStack {
     private final ArrayMarks arrays = new ArrayMarks(this);
     private final Touches touches = new Touches(this);
     final FailedRollback failedRollback = new FailedRollback(this);
+    final StateRoots roots = new StateRoots(this);
+    final StateReach reach = new StateReach(this);
+    final CacheLog caches = new CacheLog(this);
 
     public final NewObjects newObjects = new NewObjects(this);
 
@@ -265,6 +268,9 @@ public final class UndoLog extends EntryStack {
             threads.clear();
             newObjects.clear();
             interim.clear();
+            roots.clear();
+            reach.clear();
+            caches.clear();
             clear();
         }
     }
@@ -421,6 +427,9 @@ public final class UndoLog extends EntryStack {
         if (log.transaction != null) {
             ReadLog.obtained(object, log);
         }
+        if (holder != null) {
+            StateReach.read(holder, object, log);
+        }
         if (object != null
                 && object.getClass() != log.lastClassWithoutCopy
                 && !log.scopes.innermost().reach(holder, object)) {
@@ -440,17 +449,18 @@ public final class UndoLog extends EntryStack {
      * Like {@link #copyRead(Object, UndoLog)}, for a value that woven code reads from an array. A nested array is not
      * copied, because its elements are logged one by one.
      */
-    public static void copyReadElement(@Nullable Object element, UndoLog log) {
+    public static void copyReadElement(Object array, @Nullable Object element, UndoLog log) {
+        StateReach.read(array, element, log);
         if (element != null && !element.getClass().isArray()) {
             copyRead(element, log);
         }
     }
 
-    /** Like {@link #copyReadElement(Object, UndoLog)}, for constructors. */
-    public static void copyReadElement(@Nullable Object element) {
+    /** Like {@link #copyReadElement(Object, Object, UndoLog)}, for constructors. */
+    public static void copyReadElement(Object array, @Nullable Object element) {
         UndoLog log = current();
         if (log != null) {
-            copyReadElement(element, log);
+            copyReadElement(array, element, log);
         }
     }
 

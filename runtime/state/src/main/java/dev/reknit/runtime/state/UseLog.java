@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.threads.CallUses;
 import dev.reknit.runtime.state.threads.LastWrites;
 import dev.reknit.runtime.state.threads.Separation;
 import dev.reknit.runtime.state.threads.WriteEvidence;
@@ -29,7 +30,11 @@ public final class UseLog {
      * @param callee the receiver, or the class of a static method or constructor
      */
     public static int calling(@Nullable Object callee, @Nullable UndoLog log) {
-        return log == null ? 0 : WriteEvidence.of(log).uses.calling(callee);
+        if (log == null) {
+            return 0;
+        }
+        log.caches.exposing(callee);
+        return WriteEvidence.of(log).uses.calling(callee);
     }
 
     /**
@@ -41,12 +46,19 @@ public final class UseLog {
      * @param member the name of the method, or "=" and the name of a field that is assigned
      */
     public static int writing(@Nullable Object target, @Nullable Object key, String member, @Nullable UndoLog log) {
-        return log == null ? 0 : WriteEvidence.of(log).uses.writing(target, key, member);
+        if (log == null) {
+            return 0;
+        }
+        CallUses uses = WriteEvidence.of(log).uses;
+        int token = uses.token();
+        int _ = uses.writing(log.caches.using(target, key, member) ? null : target, key, member);
+        return token;
     }
 
     /** Called for an argument of the method that {@link #calling} or {@link #writing} has just announced. */
     public static void passing(@Nullable Object argument, @Nullable UndoLog log) {
         if (log != null && argument != null) {
+            log.caches.exposing(argument);
             WriteEvidence.of(log).uses.passing(argument);
         }
     }
@@ -61,6 +73,7 @@ public final class UseLog {
     /** Called before a woven method returns an object, since its caller may lack barriers. */
     public static void returning(@Nullable Object result, @Nullable UndoLog log) {
         if (log != null && result != null) {
+            log.caches.exposing(result);
             WriteEvidence.of(log).uses.returning(result);
         }
     }
@@ -75,6 +88,7 @@ public final class UseLog {
     /** Called before the JDK receives a function or an object through which it may write at any later time. */
     public static void lending(@Nullable Object object, @Nullable UndoLog log) {
         if (log != null && object != null) {
+            log.caches.exposing(object);
             WriteEvidence.of(log).uses.lending(object);
         }
     }
@@ -117,6 +131,7 @@ public final class UseLog {
     /** Called by a method that is too large for these barriers. Every object that the call reads counts as written. */
     public static void unreported(@Nullable UndoLog log) {
         if (log != null) {
+            log.caches.stopDeferring();
             WriteEvidence.of(log).uses.goBlind();
         }
     }

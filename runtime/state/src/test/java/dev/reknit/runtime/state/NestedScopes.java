@@ -29,6 +29,7 @@ final class NestedScopes {
 
     static void inScope(Object self, boolean fails, Runnable body) {
         Scope scope = Woven.GATE.open(self, null);
+        CapturedState.add(body, scope);
         @Nullable Throwable failure = fails ? new IllegalStateException("planned") : null;
         try {
             body.run();

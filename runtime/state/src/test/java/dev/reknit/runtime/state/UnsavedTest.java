@@ -99,6 +99,7 @@ class UnsavedTest {
         Closed closed = new Closed();
         Woven other = new Woven();
         other.reference(closed);
+        object.reference(other);
         IllegalStateException failure = new IllegalStateException();
 
         assertThatThrownBy(() -> inScope(object, () -> {

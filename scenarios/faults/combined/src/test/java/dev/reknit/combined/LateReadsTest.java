@@ -82,7 +82,7 @@ class LateReadsTest {
         }
 
         @Timeout(1_000)
-        @Checkpointed
+        @Checkpointed(arguments = false)
         void take(Collection<String> names, boolean changes) {
             if (changes) {
                 names.clear();

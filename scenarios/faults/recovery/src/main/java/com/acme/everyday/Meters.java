@@ -32,22 +32,22 @@ public class Meters {
 
     @Journaled
     void add(int amount) throws InterruptedException, ExecutionException {
-        pool.submit(() -> total += amount).get();
+        pool.submit(() -> unseen().total += amount).get();
     }
 
     @Journaled
     void note(int number) throws InterruptedException, ExecutionException {
-        pool.submit(() -> seen.add(number)).get();
+        pool.submit(() -> unseen().seen.add(number)).get();
     }
 
     @Journaled
     void spread(int amount) {
-        IntStream.range(0, parts.length).parallel().forEach(each -> parts[each] += amount + each);
+        IntStream.range(0, parts.length).parallel().forEach(each -> unseen().parts[each] += amount + each);
     }
 
     @Journaled
     void count(List<String> texts) {
-        texts.parallelStream().forEach(each -> words.merge(each, 1, Integer::sum));
+        texts.parallelStream().forEach(each -> unseen().words.merge(each, 1, Integer::sum));
         texts.forEach(each -> sum.addAndGet(each.length()));
     }
 
@@ -60,7 +60,12 @@ public class Meters {
 
     /** Changes a field on another thread, as a timer would. */
     void tick() throws InterruptedException, ExecutionException {
-        pool.submit(() -> ticks++).get();
+        pool.submit(() -> unseen().ticks++).get();
+    }
+
+    /** Hides the state from the build, as a library's method does that forks and waits. */
+    private Meters unseen() {
+        return List.of(this).getFirst();
     }
 
     long[] parts() {

@@ -5,7 +5,6 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.NestTraversal;
-import dev.reknit.weaver.check.OtherThreads;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.MethodModel;
@@ -70,25 +69,15 @@ public final class AtomicCheck implements Check {
         }
     }
 
-    /** Reports work outside the transaction: other threads, and databases that are not enlisted. */
+    /** Reports the databases that are not enlisted in the transaction. */
     private static void checkOutside(AnnotationUse annotationUse, Problems problems) {
         Set<String> databases = new TreeSet<>();
-        Set<String> threads = OtherThreads.calls(annotationUse);
         NestTraversal.forEachCallOfPlatform(annotationUse, (owner, name, descriptor) -> {
             String shown = owner.substring(owner.lastIndexOf('/') + 1);
             if (owner.startsWith("java/sql/") && name.startsWith("execute")) {
                 databases.add(shown + "." + name + "(…)");
             }
         });
-        if (!threads.isEmpty()) {
-            problems.warning(
-                    WeaveCode.ATOMIC_THREADS_EXCLUDED,
-                    annotationUse,
-                    "hands work to other threads by " + String.join(", ", threads)
-                            + ", which are outside the transaction: their changes are not rolled back, and they"
-                            + " block on the objects that it holds; do that work in this thread, or when the call"
-                            + " has returned");
-        }
         if (!databases.isEmpty()
                 && annotationUse.types().index().find(ATOMIC_DATA_SOURCE).isEmpty()) {
             String outside = " a database by " + String.join(", ", databases)

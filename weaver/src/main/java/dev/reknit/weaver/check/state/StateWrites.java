@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * only through saved fields and getters. Calls and lambdas on state are searched in turn, except for methods that have
  * a state annotation ({@link #isAnnotated}).
  *
- * <p>The search misses objects in arrays and local variables, so it serves only for warnings. Not thread-safe.
+ * <p>The search misses objects in arrays and local variables. Not thread-safe.
  */
 public final class StateWrites {
     private static final Pattern MUTATOR = Pattern.compile("(add|put|remove|retain|replace|clear|set|offer|poll|push"
@@ -133,7 +133,7 @@ public final class StateWrites {
     }
 
     /** Returns whether the nearest declaration of a field is part of the state. */
-    private boolean isSavedField(Use field) {
+    public boolean isSavedField(Use field) {
         for (ClassModel type : ownerAndSuperclasses(field)) {
             FieldModel declared = type.field(field.name()).orElse(null);
             if (declared != null) {

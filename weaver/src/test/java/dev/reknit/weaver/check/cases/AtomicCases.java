@@ -128,10 +128,6 @@ final class AtomicCases {
         }
 
         @Atomic
-        @Expect("warning: @Atomic: hands work to other threads by ExecutorService.submit(…),"
-                + " List.parallelStream(…), which are outside the transaction: their changes are not rolled"
-                + " back, and they block on the objects that it holds; do that work in this thread, or when"
-                + " the call has returned")
         void withOthers(ExecutorService threads, List<StringBuilder> all) {
             var unused = threads.submit(() -> all.parallelStream().forEach(each -> each.append('a')));
             all.parallelStream().forEach(each -> each.append('b'));

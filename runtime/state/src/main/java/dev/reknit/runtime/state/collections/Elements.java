@@ -4,6 +4,7 @@ import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
+import dev.reknit.runtime.state.StateReach;
 import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ final class Elements extends SpliceSource {
     /** Notes an element that is about to be added. */
     void noteAdded(@Nullable Object element) {
         UndoLog.hashAdded(collection, element); // Recorded if recovery will replay the running call.
-        if (!mayHoldUntracked && (CopyRules.needsCopy(element) || CopyRules.isOfWovenLibrary(element))) {
+        if (!mayHoldUntracked && CopyRules.needsCopy(element)) {
             mayHoldUntracked = true;
         }
     }
@@ -52,7 +53,7 @@ final class Elements extends SpliceSource {
     }
 
     /**
-     * Returns whether the collection has ever held an untracked element. If not, {@link #trackReturned} does nothing.
+     * Returns whether the collection has ever held an untracked element. If not, {@link #trackReturned} copies nothing.
      */
     boolean mayHoldUntracked() {
         return mayHoldUntracked;
@@ -69,6 +70,8 @@ final class Elements extends SpliceSource {
             } else {
                 ChangeTracker.handingOut(collection, element);
             }
+        } else {
+            StateReach.read(collection, element);
         }
         return element;
     }

@@ -7,6 +7,7 @@ import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.ScopeSlot;
+import dev.reknit.runtime.state.StateReach;
 import dev.reknit.runtime.state.TableLog;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Contents.</b> Once a key or value that cannot log its own changes has been inserted
  * ({@link CopyRules#isCopied}), each such object is copied for a rollback before it is returned, or reported to the
- * tracker if no scope is open. Until then, reading costs no more than in the JDK class.
+ * tracker if no scope is open.
  *
  * <p>Neither condition is ever reset. Any thread that may use the map may use this object.
  *
@@ -57,7 +58,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
      */
     private boolean unstableIfReplayable;
 
-    /** Whether a key has been inserted that cannot log its own changes, or belongs to a woven library. */
+    /** Whether a key has been inserted that cannot log its own changes. */
     private boolean untrackedKeys;
     /** Whether such a value has been inserted. */
     private boolean untrackedValues;
@@ -152,7 +153,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         if (key != null && key.getClass() != lastPlainKeyClass) {
             boolean stable = hasStableHash(key);
             boolean untracked = CopyRules.isCopied(key);
-            if (CopyRules.isOfWovenLibrary(key) || (!untracked && CopyRules.needsCopy(key))) {
+            if (!untracked && CopyRules.needsCopy(key)) {
                 untrackedKeys = true;
                 tracksReturned = true;
             }
@@ -192,7 +193,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     private void classifyValue(@Nullable Object value) {
         if (value != null && value.getClass() != lastPlainValueClass) {
-            if (CopyRules.needsCopy(value) || CopyRules.isOfWovenLibrary(value)) {
+            if (CopyRules.needsCopy(value)) {
                 untrackedValues = true;
                 tracksReturned = true;
                 if (mutableKeys != null && !isOfLibrary()) {
@@ -306,6 +307,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
                 ChangeTracker.handingOut(
                         collection(), object); // Notifies the change tracker if the object is untracked.
             }
+        } else {
+            StateReach.read(collection(), object);
         }
         return object;
     }
@@ -314,6 +317,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     private void copyForRollback(@Nullable Object object, UndoLog log) {
         if (isCopiedOnRead(log)) {
             copyWholeMap(log);
+            StateReach.read(collection(), object, log);
             reportRead(object, log);
         } else {
             UndoLog.copyRead(collection(), object, log); // Copies it for a rollback, if it is untracked.

@@ -7,6 +7,7 @@ import dev.reknit.runtime.state.KeyedTable;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.NewObjects;
 import dev.reknit.runtime.state.ScopeSlot;
+import dev.reknit.runtime.state.StateReach;
 import dev.reknit.runtime.state.TableLog;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Map;
@@ -198,7 +199,7 @@ abstract class OrderedContents<K> extends SpliceSource {
             hasHadContents = CopyRules.isCopied(value) && !CopyRules.isRecordOfValues(value);
         }
         if (!tracksReturned && value != null && value.getClass() != lastPlainValueClass) {
-            if (CopyRules.needsCopy(value) || CopyRules.isOfWovenLibrary(value)) {
+            if (CopyRules.needsCopy(value)) {
                 tracksReturned = true;
             } else {
                 lastPlainValueClass = value.getClass();
@@ -279,6 +280,8 @@ abstract class OrderedContents<K> extends SpliceSource {
     final <T> T trackReturned(@Nullable T object) {
         if (tracksReturned) {
             copyOrReport(object);
+        } else {
+            StateReach.read(collection, object);
         }
         return object;
     }
@@ -288,6 +291,8 @@ abstract class OrderedContents<K> extends SpliceSource {
         if (tracksReturned && entry != null) {
             copyOrReport(entry.getKey());
             copyOrReport(entry.getValue());
+        } else if (entry != null) {
+            StateReach.read(collection, entry.getValue());
         }
         return entry;
     }

@@ -7,9 +7,11 @@ import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.WrittenValues;
+import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.SavedContents;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.ConcurrentModificationException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -288,7 +290,10 @@ public final class GraphSnapshot extends UndoGroup {
         List<RestoreFailure> failures = new ArrayList<>();
         for (List<SavedContents<?, ?>> each : List.of(independent, dependent)) {
             for (SavedContents<?, ?> saved : each) {
-                if (!saved.isUnchanged()) {
+                // A sublist has no contents of its own, and is invalid once its list has been restored.
+                if (!saved.isUnchanged()
+                        && !(saved.failure() instanceof ConcurrentModificationException
+                                && PartLayout.of(saved.object()).role() == PartLayout.Role.CONTAINER)) {
                     failures.add(RestoreFailure.of(saved.place(), saved.failure()));
                 }
             }

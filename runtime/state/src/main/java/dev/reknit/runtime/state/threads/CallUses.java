@@ -27,6 +27,7 @@ import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import dev.reknit.runtime.state.copy.Declarations;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
+import java.lang.reflect.Modifier;
 import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -136,13 +137,13 @@ public final class CallUses {
      * An open window.
      *
      * @param group the object whose group opaque code has received; null for a method of the JDK
-     * @param monitor a synchronized view whose lock section ends with the window; otherwise null
+     * @param ending runs when the window is closed; may be null
      */
     private record Window(
             List<WatchedSlot> slots,
             String method,
             @Nullable WatchedObject group,
-            @Nullable Object monitor) {}
+            @Nullable Runnable ending) {}
 
     CallUses(UndoLog log) {
         this.log = log;
@@ -392,7 +393,7 @@ public final class CallUses {
             }
         } else if (SynchronizedViews.unwrap(target) != target) {
             WriteEvidence.of(log).sections.locking(target, target);
-            windows.add(new Window(List.of(), "", null, target));
+            afterMethod(() -> WriteEvidence.of(log).sections.unlocking(target));
         } else if (mayBeView(traits, found)) {
             openBehind(target);
         }
@@ -438,7 +439,12 @@ public final class CallUses {
         }
     }
 
-    int token() {
+    /** Runs a task, with the log paused, when the method that is being announced has returned. */
+    public void afterMethod(Runnable task) {
+        windows.add(new Window(List.of(), "", /* group= */ null, task));
+    }
+
+    public int token() {
         return windows.size() << 1 | (isInOpaque ? 1 : 0);
     }
 
@@ -464,7 +470,10 @@ public final class CallUses {
             return;
         }
         Class<?> host = view.getClass().getNestHost();
-        boolean isOfHost = Collection.class.isAssignableFrom(host) || Map.class.isAssignableFrom(host);
+        // The views of an interface, and those that are top-level classes, may lead to any collection.
+        boolean isOfHost = (Collection.class.isAssignableFrom(host) || Map.class.isAssignableFrom(host))
+                && !host.isInterface()
+                && Modifier.isPublic(host.getModifiers());
         boolean mayBeOfConcurrent =
                 host.getPackageName().equals("java.util.concurrent") || !(isOfHost || host == Arrays.class);
         if (!chargeScan()) {
@@ -655,8 +664,8 @@ public final class CallUses {
     }
 
     private void close(Window window) {
-        if (window.monitor != null) {
-            WriteEvidence.of(log).sections.unlocking(window.monitor);
+        if (window.ending != null) {
+            window.ending.run();
         }
         WatchedObject group = window.group;
         if (group != null && group.work >= PINNED) {

@@ -17,6 +17,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.Buffer;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.Hashtable;
 import java.util.Iterator;
 import java.util.Map;
@@ -142,7 +143,8 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls) {
         String name = type.getName();
         return Buffer.class.isAssignableFrom(type)
                 || ((isContainer || Iterator.class.isAssignableFrom(type))
-                        && name.indexOf('$') > 0
+                        && (name.indexOf('$') > 0 || !Modifier.isPublic(type.getModifiers()))
+                        && !EnumSet.class.isAssignableFrom(type)
                         && !name.startsWith("java.util.ImmutableCollections")
                         && !name.startsWith("java.util.Collections$Unmodifiable")
                         && !name.startsWith("java.util.Collections$Empty"));

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.runtime.state.CapturedState;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Scope;
 import java.lang.invoke.MethodHandles;
@@ -20,6 +21,7 @@ final class TestScope {
      */
     static void rolledBack(Runnable body) {
         Scope scope = GATE.open(new TestScope(), null);
+        CapturedState.add(body, scope);
         Rejection rejection = new Rejection();
         try {
             body.run();
@@ -35,6 +37,7 @@ final class TestScope {
     /** Runs a body and commits it. If the body throws, rolls it back and rethrows. */
     static void committed(Runnable body) {
         Scope scope = GATE.open(new TestScope(), null);
+        CapturedState.add(body, scope);
         try {
             body.run();
         } catch (Throwable failure) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.Checkpointed;
 import dev.reknit.StateRestoreException;
 import dev.reknit.runtime.state.ArrayLog;
+import dev.reknit.runtime.state.CapturedState;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
@@ -41,6 +42,7 @@ class ThreadWritesTest {
     private static Throwable[] fail(Runnable... steps) {
         Exception declined = new IllegalStateException("declined");
         Scope scope = Receiver.GATE.open(new Receiver(), null);
+        List.of(steps).forEach(each -> CapturedState.add(each, scope));
         try {
             List.of(steps).forEach(Runnable::run);
         } finally {

@@ -119,7 +119,7 @@ class PartsAsArgumentsTest {
             change(all.get(0), fails);
         }
 
-        @Checkpointed
+        @Checkpointed(arguments = false)
         void guarded(Object part, boolean fails) {
             change(part, fails);
         }

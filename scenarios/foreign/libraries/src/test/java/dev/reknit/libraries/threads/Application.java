@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +77,23 @@ final class Application {
 
     /** Compiles and weaves the sources, and returns the warnings. */
     List<Problem> build() throws IOException {
+        List<Problem> problems = buildDespiteErrors();
+        assertThat(problems)
+                .filteredOn(each -> each.severity() == Problem.Severity.ERROR)
+                .isEmpty();
+        return problems;
+    }
+
+    /** Compiles and weaves the sources, and returns the classes that are refused because of other threads' writes. */
+    Set<String> buildAndListRefused() throws IOException {
+        List<Problem> errors = buildDespiteErrors().stream()
+                .filter(each -> each.severity() == Problem.Severity.ERROR)
+                .toList();
+        assertThat(errors).allMatch(each -> each.message().contains(" thread"));
+        return errors.stream().map(Problem::className).collect(Collectors.toSet());
+    }
+
+    private List<Problem> buildDespiteErrors() throws IOException {
         Path classes = Files.createDirectory(folder.resolve("classes"));
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", classPath(classes), "-d", classes.toString()));
@@ -98,13 +116,9 @@ final class Application {
             Files.createDirectories(file.getParent());
             Files.write(file, each.getValue());
         }
-        List<Problem> problems = woven.report().classes().stream()
+        return woven.report().classes().stream()
                 .flatMap(each -> each.problems().stream())
                 .toList();
-        assertThat(problems)
-                .filteredOn(each -> each.severity() == Problem.Severity.ERROR)
-                .isEmpty();
-        return problems;
     }
 
     /** Returns the working directory of the runs in a setup, which holds their store and their output. */

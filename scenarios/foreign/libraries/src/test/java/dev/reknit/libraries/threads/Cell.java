@@ -22,8 +22,6 @@ record Cell(Shape shape, Use use, Order order) {
         RIGHT(true),
         /** The other thread's write is kept, and both the failure and an event report the conflict. */
         REPORTED(true),
-        /** Accepted only beside a plain method: a rollback can see every annotated call. */
-        WARNED(true),
         /** A conflict is reported, although only one thread wrote. */
         FALSE_CONFLICT(false),
         SILENTLY_WRONG(false),
@@ -86,7 +84,7 @@ record Cell(Shape shape, Use use, Order order) {
                 String.valueOf(shape.isDurable()));
     }
 
-    Verdict judge(Outcome outcome, boolean isWarned) {
+    Verdict judge(Outcome outcome) {
         if (!outcome.error().isEmpty()) {
             return Verdict.BROKEN;
         }
@@ -113,6 +111,6 @@ record Cell(Shape shape, Use use, Order order) {
         if (isUndone || (isKept && !shape.isState())) {
             return Verdict.RIGHT;
         }
-        return isWarned && bothWrite && !shape.other().isAnnotated() ? Verdict.WARNED : Verdict.SILENTLY_WRONG;
+        return Verdict.SILENTLY_WRONG;
     }
 }

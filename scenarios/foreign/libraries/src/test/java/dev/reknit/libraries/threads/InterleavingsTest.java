@@ -11,7 +11,6 @@ import dev.reknit.libraries.threads.Cell.Outcome;
 import dev.reknit.libraries.threads.Cell.Verdict;
 import dev.reknit.libraries.threads.Shape.Other;
 import dev.reknit.libraries.threads.Shape.Place;
-import dev.reknit.weaver.check.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,12 +41,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class InterleavingsTest {
     private static final String MAIN = "org.library.Interleavings";
-    private static final String CONCURRENT_WRITE = "STATE_WRITTEN_CONCURRENTLY";
-    private static final String NESTED_CALL = "NESTED_CALL_NOT_ATOMIC";
     private static final Pattern FILTER = Pattern.compile(System.getProperty("reknit.cells", ""));
     private static final boolean IS_SAMPLE =
             !Application.SLOW && FILTER.pattern().isEmpty();
-    private static final Set<String> warnings = new HashSet<>();
+    private static final Set<String> refused = new HashSet<>();
 
     private static Application application;
     private static List<Cell> cells;
@@ -70,9 +67,7 @@ class InterleavingsTest {
         for (Shape each : cells.stream().map(Cell::shape).distinct().toList()) {
             each.addTo(application);
         }
-        for (Problem each : application.build()) {
-            warnings.add(each.code() + " " + each.className());
-        }
+        refused.addAll(application.buildAndListRefused());
     }
 
     private static List<Shape> sample() {
@@ -102,9 +97,9 @@ class InterleavingsTest {
     }
 
     @Test
-    void classWhoseWritersTakeTurns_getsNoWarning() {
+    void classWhoseWritersTakeTurns_isNotRefused() {
         assertThat(cells.stream().map(Cell::shape).distinct())
-                .filteredOn(each -> each.place() == Place.OWN && isWarned(each, CONCURRENT_WRITE))
+                .filteredOn(each -> each.place() == Place.OWN && isRefused(each))
                 .noneMatch(each -> each.other() == Other.SYNCHRONIZED || each.other() == Other.ANNOTATED);
     }
 
@@ -112,8 +107,9 @@ class InterleavingsTest {
     @EnumSource
     @SlowExcept({1, 4})
     void writeOfAnotherThread_staysOrIsReported(Setup setup) throws Exception {
-        List<Cell> selected =
-                cells.stream().filter(each -> runsIn(setup, each.shape())).toList();
+        List<Cell> selected = cells.stream()
+                .filter(each -> runsIn(setup, each.shape()) && !isRefused(each.shape()))
+                .toList();
         Path directory = application.directory(setup);
         Files.write(
                 directory.resolve("cells.txt"),
@@ -141,21 +137,20 @@ class InterleavingsTest {
     }
 
     private static Result judge(Cell cell, Outcome live, String recovered) {
-        boolean isWarned = isWarned(cell.shape(), CONCURRENT_WRITE) || isWarned(cell.shape(), NESTED_CALL);
-        Result result = new Result(cell.judge(live, isWarned), cell, live, false);
+        Result result = new Result(cell.judge(live), cell, live, false);
         if (!cell.shape().isDurable()) {
             return result;
         }
         Outcome saved = live.recoveredAs(recovered);
-        Verdict verdict = cell.judge(saved, isWarned);
+        Verdict verdict = cell.judge(saved);
         if (verdict.isAccepted && !saved.equals(live)) {
             verdict = Verdict.SILENTLY_WRONG; // No report says that the store differs from the memory.
         }
         return verdict.compareTo(result.verdict()) > 0 ? new Result(verdict, cell, saved, true) : result;
     }
 
-    private static boolean isWarned(Shape shape, String code) {
-        return warnings.contains(code + " " + shape.caller()) || warnings.contains(code + " " + shape.holder());
+    private static boolean isRefused(Shape shape) {
+        return refused.contains(shape.caller()) || refused.contains(shape.holder());
     }
 
     /** Returns a line for each verdict, place and use, with the values that the other dimensions take in it. */

@@ -13,13 +13,11 @@ import dev.reknit.libraries.threads.Shape.Call;
 import dev.reknit.libraries.threads.Shape.Other;
 import dev.reknit.libraries.threads.Shape.Place;
 import dev.reknit.libraries.threads.Shape.Use;
-import dev.reknit.weaver.check.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -55,7 +53,6 @@ class OwnedInterleavingsTest {
                 Savepoint.rethrow();
             }""";
 
-    private static final Set<String> warned = new HashSet<>();
     private static Application application;
     private static List<Variant> variants;
 
@@ -151,11 +148,12 @@ class OwnedInterleavingsTest {
         for (Variant each : variants) {
             each.addTo(application, scratch, scratchFolder.resolve("sources"));
         }
-        for (Problem each : application.build()) {
-            if (String.valueOf(each.code()).matches("STATE_WRITTEN_CONCURRENTLY|NESTED_CALL_NOT_ATOMIC")) {
-                warned.add(each.className());
-            }
-        }
+        Set<String> refused = application.buildAndListRefused();
+        variants = variants.stream()
+                .filter(each -> !refused.contains(each.rename(each.shape.caller())))
+                .filter(each -> !refused.contains(each.rename(each.shape.holder())))
+                .toList();
+        assertThat(variants).isNotEmpty();
     }
 
     static List<Setup> setups() {
@@ -180,8 +178,6 @@ class OwnedInterleavingsTest {
         List<Verdict> verdicts = new ArrayList<>();
         List<String> bad = new ArrayList<>();
         for (Variant variant : selected) {
-            boolean isWarned = warned.contains(variant.rename(variant.shape.caller()))
-                    || warned.contains(variant.rename(variant.shape.holder()));
             for (Cell cell : variant.cells()) {
                 Outcome outcome = Outcome.parse(live.get(verdicts.size()));
                 if (variant.isRefused(cell, setup)) {
@@ -196,7 +192,7 @@ class OwnedInterleavingsTest {
                 }
                 Outcome saved =
                         variant.shape.isDurable() ? outcome.recoveredAs(recovered.get(verdicts.size())) : outcome;
-                Verdict verdict = saved.equals(outcome) ? cell.judge(outcome, isWarned) : Verdict.SILENTLY_WRONG;
+                Verdict verdict = saved.equals(outcome) ? cell.judge(outcome) : Verdict.SILENTLY_WRONG;
                 verdicts.add(verdict);
                 if (!verdict.isAccepted) {
                     bad.add(verdict + " " + variant.rename(cell.name()) + " " + outcome + " saved as " + saved);

@@ -170,8 +170,11 @@ record Shape(StateKind kind, Access access, Place place, Call call, Other other)
         if (isBean() && other.isAnnotated()) {
             lines.add(call.annotation + "public void other() { holder.other(); }");
         }
+        // The build asks for @Atomic if it sees that a service is shared. The matrix covers the calls that it does not
+        // see.
+        String receiver = isBean() ? "holder" : "Objects.requireNonNull(holder)";
         for (Use use : uses()) {
-            String body = place == Place.OWN ? locked(statement(use)) : "holder.use" + use + "();";
+            String body = place == Place.OWN ? locked(statement(use)) : receiver + ".use" + use + "();";
             lines.add("%spublic %svoid fail%s() { version++; Gate.before(); %s Gate.afterAndFail(); }"
                     .formatted(call.annotation, place == Place.OWN ? monitor() : "", use, use == Use.NONE ? "" : body));
         }

@@ -198,12 +198,17 @@ class Club {
 
     @Atomic
     void atomicInParallel(Parallel change) {
-        makeInParallel(change);
+        unseen().makeInParallel(change);
     }
 
     @Journaled
     void journaledInParallel(Parallel change) {
-        makeInParallel(change);
+        unseen().makeInParallel(change);
+    }
+
+    /** Hides the state from the build, as a library's method does that forks and waits. */
+    private Club unseen() {
+        return List.of(this).getFirst();
     }
 
     private void makeInParallel(Parallel change) {

@@ -126,7 +126,8 @@ final class Portal {
             case INJECTED -> results.put(text, Objects.requireNonNull(injected).apply(text));
             case STATIC_ID -> results.put("id " + ++lastId, text);
             case LOG_IN -> Objects.requireNonNull(byName.get(text)).logIn();
-            case PARALLEL -> users.parallelStream().forEach(each -> each.logins++);
+            // The copy hides these writes from the build, as a library's method does that forks and waits.
+            case PARALLEL -> List.copyOf(users).parallelStream().forEach(each -> each.logins++);
             case PASSWORD -> results.put("hash", "hashed to " + text.hashCode());
             case NOTE -> notes.add(new Note(numbers.incrementAndGet(), text));
             case COLLECT -> {

@@ -2,6 +2,7 @@ package dev.reknit.scenarios.policies;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.OwnsState;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -13,7 +14,11 @@ public class Owning {
     /** Adds an amount, and fails if the total is negative. */
     @Checkpointed
     public void count(long amount) {
-        if (CompletableFuture.supplyAsync(() -> total.addAndGet(amount)).join() < 0) {
+        // The list hides the write from the build, as a library's method does that forks and waits.
+        List<AtomicLong> unseen = List.of(total);
+        if (CompletableFuture.supplyAsync(() -> unseen.getFirst().addAndGet(amount))
+                        .join()
+                < 0) {
             throw new IllegalStateException("negative");
         }
     }

@@ -1,0 +1,161 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.state.codecs.CacheCodec;
+import dev.reknit.runtime.state.threads.WriteEvidence;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a call pay only for its uses of the caches of Caffeine and Guava in its state. The copy of such a cache is
+ * <i>deferred</i>. A method that concerns one key logs the change of that key, and any other use copies the cache. Each
+ * undo log has one instance.
+ */
+final class CacheLog {
+    /** Undoes an entry of the references {@code cache, key, old value, new value}. An absent value is null. */
+    static final Undo KEY = new KeyUndo();
+
+    /** The methods that use only the key in their first argument. */
+    private static final Set<String> KEYED = Set.of("get", "getIfPresent", "getUnchecked", "put", "invalidate");
+
+    private static final Set<String> WITHOUT_ENTRIES = Set.of("size", "estimatedSize", "stats", "cleanUp");
+
+    /** The number of changes after which a call copies its caches, so that a long loop needs bounded memory. */
+    private static final int MAX_CHANGES = 1 << 12;
+
+    /** The number of caches that one call defers. */
+    private static final int MAX_DEFERRED = 32;
+
+    private final UndoLog log;
+    private final List<Deferred> deferred = new ArrayList<>(0);
+    private int changes;
+
+    private record Deferred(Object cache, @Nullable Object holder, boolean isTransient) {}
+
+    CacheLog(UndoLog log) {
+        this.log = log;
+    }
+
+    /** Returns whether an object is a cache whose copy can wait. The use barriers must see each of its uses. */
+    boolean defers(Object object, @Nullable Object holder, boolean isTransient, CopyingScope scope) {
+        if (object instanceof Map
+                || changes >= MAX_CHANGES
+                || !CacheCodec.covers(object.getClass())
+                || !scope.reliesOnUseBarriers()
+                || log.newObjects.mayBeReplayed()
+                || scope.isCopiedByAnyEnclosing(object)
+                || (!isTransient && isSaved(holder))) {
+            return false;
+        }
+        return find(object) != null
+                || (deferred.size() < MAX_DEFERRED && deferred.add(new Deferred(object, holder, isTransient)));
+    }
+
+    private static boolean isSaved(@Nullable Object holder) {
+        return InstanceLock.isDurable(holder) || (holder instanceof Marked marked && marked.reknit$mark() != 0);
+    }
+
+    private @Nullable Deferred find(@Nullable Object cache) {
+        for (int i = 0; i < deferred.size(); i++) {
+            if (deferred.get(i).cache == cache) {
+                return deferred.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Called before a method of an object. Returns whether the object is a cache that this class has dealt with. */
+    boolean using(@Nullable Object target, @Nullable Object key, String method) {
+        Deferred found = find(target);
+        LogScope scope = log.scopes().innermost();
+        if (found == null || scope.hasCopied(found.cache)) {
+            return false;
+        } else if (WITHOUT_ENTRIES.contains(method)) {
+            return true;
+        } else if (key == null
+                || !KEYED.contains(method)
+                || changes >= MAX_CHANGES
+                || scope.isCopiedByAnyEnclosing(found.cache)) {
+            copy(found);
+            return false;
+        }
+        ConcurrentMap<Object, Object> map = Objects.requireNonNull(CacheCodec.mapOf(found.cache));
+        Object old = map.get(key);
+        if (old != null && found.isTransient) {
+            scope.reachTransient(found.cache, old);
+        } else {
+            UndoLog.copyRead(found.cache, old, log);
+        }
+        WriteEvidence.of(log).uses.afterMethod(() -> logChange(found.cache, key, old, map.get(key)));
+        return true;
+    }
+
+    private void logChange(Object cache, Object key, @Nullable Object old, @Nullable Object now) {
+        if (now != old) {
+            changes++;
+            log.beginEntry(/* moreReferences= */ 4, /* moreNumbers= */ 0);
+            log.put(cache);
+            log.put(key);
+            log.put(old);
+            log.put(now);
+            log.endEntry(KEY);
+        }
+    }
+
+    /** Called before other code receives an object. */
+    void exposing(@Nullable Object object) {
+        Deferred found = find(object);
+        if (found != null) {
+            copy(found);
+        }
+    }
+
+    /** Copies all caches, and defers no further one, because a method has no use barriers. */
+    void stopDeferring() {
+        changes = MAX_CHANGES;
+        deferred.forEach(this::copy);
+    }
+
+    private void copy(Deferred cache) {
+        log.scopes().innermost().copyNow(cache.cache, cache.holder, cache.isTransient);
+    }
+
+    /** Drops all references, after the outermost scope. */
+    void clear() {
+        deferred.clear();
+        changes = 0;
+    }
+
+    /** Restores a key unless another thread, or an eviction, has changed it since. */
+    private static final class KeyUndo extends Undo {
+        @Override
+        protected void undo(UndoLog log) {
+            Object own = log.takeReference();
+            Object old = log.takeReference();
+            Object key = Objects.requireNonNull(log.takeReference());
+            Object cache = Objects.requireNonNull(log.takeReference());
+            if (!log.rollback().isOutsideState(cache)) {
+                Objects.requireNonNull(CacheCodec.mapOf(cache)).compute(key, (_, now) -> now == own ? old : now);
+            }
+        }
+
+        @Override
+        protected boolean isAboutState() {
+            return false; // No store has such a cache.
+        }
+
+        @Override
+        protected boolean isIn(DigestSelection which) {
+            return false;
+        }
+
+        @Override
+        public String toString() {
+            return "an entry of a cache";
+        }
+    }
+}

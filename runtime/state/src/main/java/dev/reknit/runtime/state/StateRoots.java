@@ -1,0 +1,175 @@
+package dev.reknit.runtime.state;
+
+import static dev.reknit.runtime.state.IdentitySets.newSet;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The <i>roots</i> of one thread's running calls, at which their state begins: the receivers of these calls and of the
+ * nested calls that have changed something, the arguments that they restore, and the entities that they have received.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
+public final class StateRoots {
+    /** The number of a scope's roots from which duplicates are removed. */
+    private static final int MIN_COMPACTED = 256;
+
+    private final UndoLog log;
+
+    /** The roots of all open scopes, the outermost first, without the receivers of those scopes. */
+    private final ArrayList<Object> roots = new ArrayList<>();
+
+    /** The arguments of nested calls that declare {@code arguments = false}. */
+    private final ArrayList<Object> unrestored = new ArrayList<>(0);
+
+    /** For each open scope, its first index in each of the two lists. */
+    private int[] starts = new int[8];
+
+    private int compactedFrom = MIN_COMPACTED;
+
+    StateRoots(UndoLog log) {
+        this.log = log;
+    }
+
+    // ---- barriers
+
+    /** Called on entry to a checkpointed method. A tracked argument is an entity. */
+    public static void argument(@Nullable Object argument, UndoLog log) {
+        if (argument instanceof Tracked) {
+            log.roots.add(argument);
+        }
+    }
+
+    /**
+     * Called on entry to a checkpointed method, for a parameter whose class occurs in the state of the receiver. Copies
+     * an untracked argument, since only the rollback finds out whether the state has it. A durable object knows its
+     * parts.
+     */
+    public static void possiblePart(@Nullable Object argument, UndoLog log) {
+        LogScope scope = log.scopes().innermost();
+        if (argument != null
+                && scope.receiver() != null
+                && CopyRules.needsCopy(argument)
+                && !CopyingScope.isImmutableRecord(argument)
+                && scope.listener() == null
+                && !scope.hasCopied(argument)
+                && !scope.hasTouched(argument)
+                && !log.newObjects.mayBeReplayed()) {
+            scope.copyPossiblePart(argument);
+        }
+    }
+
+    /** Called on entry to a method with {@code arguments = false}, whose caller may have created the argument. */
+    public static void unrestored(@Nullable Object argument, UndoLog log) {
+        if (argument != null && log.depth() > 1) {
+            log.roots.unrestored.add(argument);
+        }
+    }
+
+    /** Called when the code of a class with checkpointed methods has received an object that may be an entity. */
+    public static void received(@Nullable Object object, Class<?> receiver, @Nullable UndoLog log) {
+        if (log != null && object instanceof Tracked && !log.roots.isNewSince(log.scopeEpoch(), object)) {
+            Object self = log.scopes().innermost().actsFor();
+            if (self == null || receiver.isInstance(self)) { // Otherwise that class only serves another one.
+                log.roots.add(object);
+            }
+        }
+    }
+
+    // ---- scopes
+
+    /** Adds a root to the innermost scope. */
+    void add(@Nullable Object root) {
+        int start = starts[2 * log.depth() - 2];
+        if (root != null && (roots.size() == start || roots.getLast() != root)) {
+            roots.add(root);
+            compact(start);
+        }
+    }
+
+    private void compact(int start) {
+        if (roots.size() - start >= compactedFrom) {
+            Set<Object> seen = newSet();
+            roots.subList(start, roots.size()).removeIf(each -> !seen.add(each));
+            compactedFrom = Math.max(compactedFrom, 2 * seen.size());
+        }
+    }
+
+    void opening(int depth) {
+        if (2 * depth == starts.length) {
+            starts = Arrays.copyOf(starts, 2 * starts.length);
+        }
+        starts[2 * depth] = roots.size();
+        starts[2 * depth + 1] = unrestored.size();
+    }
+
+    /** Passes the roots of a nested scope that leaves entries to the enclosing scope, except for new objects. */
+    void handOver(LogScope scope) {
+        int kept = starts[2 * scope.depth];
+        boolean hasEntries = log.endPosition() != scope.start();
+        for (int i = kept; hasEntries && i < roots.size(); i++) {
+            if (!isNewSince(log.scopes().epochOf(0), roots.get(i))) {
+                roots.set(kept++, roots.get(i));
+            }
+        }
+        truncate(roots, kept);
+        truncate(unrestored, starts[2 * scope.depth + 1]);
+        Object receiver = scope.receiver();
+        if (hasEntries
+                && receiver != null
+                && receiver != log.scope(scope.depth - 1).receiver()) {
+            roots.add(receiver);
+        }
+        compact(starts[2 * scope.depth - 2]);
+    }
+
+    private static void truncate(List<Object> list, int size) {
+        while (list.size() > size) {
+            list.removeLast();
+        }
+    }
+
+    private boolean isNewSince(long epoch, Object object) {
+        return object instanceof Marked marked && log.newObjects.isBornSince(epoch, marked.reknit$birth());
+    }
+
+    /** Drops all references, after the outermost scope. */
+    void clear() {
+        roots.clear();
+        unrestored.clear();
+        compactedFrom = MIN_COMPACTED;
+    }
+
+    // ---- rollback
+
+    /** Returns all roots, with the objects that a transaction has locked. */
+    Set<Object> all() {
+        Set<Object> all = newSet();
+        all.addAll(roots);
+        for (int i = 0; i < log.depth(); i++) {
+            Object receiver = log.scope(i).receiver();
+            if (receiver != null) {
+                all.add(receiver);
+            }
+        }
+        HeldLocks transaction = log.transaction();
+        if (transaction != null) {
+            all.addAll(transaction.lockedObjects());
+        }
+        return all;
+    }
+
+    /** Returns whether a scope has an argument whose changes must stay, unless it belongs to the state. */
+    boolean isUnrestored(Object argument, LogScope scope) {
+        for (int i = starts[2 * scope.depth + 1]; i < unrestored.size(); i++) {
+            if (unrestored.get(i) == argument) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
