@@ -159,8 +159,8 @@ final class ConcurrentWrites {
             return;
         }
         // A waiting method would keep the object's lock if it were annotated.
-        boolean waits =
-                type.methods().stream().anyMatch(each -> writers.contains(each.display()) && calls(each, WAITING));
+        boolean waits = calls(method, WAITING)
+                || type.methods().stream().anyMatch(each -> writers.contains(each.display()) && calls(each, WAITING));
         problems.error(
                 annotationUse,
                 "writes " + String.join(", ", fields) + ", which another thread can change by "
@@ -216,7 +216,7 @@ final class ConcurrentWrites {
     private void checkWaits(MethodModel method, AnnotationUse annotationUse, Problems problems) {
         if (calls(method, AWAITING)) {
             List<MethodModel> signalling = type.methods().stream()
-                    .filter(each -> calls(each, SIGNALLING))
+                    .filter(each -> !each.has(Opcodes.ACC_PRIVATE) && calls(each, SIGNALLING))
                     .toList();
             if (!signalling.isEmpty() && signalling.stream().noneMatch(each -> isPlain(use(each)))) {
                 problems.error(
@@ -228,10 +228,21 @@ final class ConcurrentWrites {
         }
     }
 
+    /** Returns whether a method makes one of some calls, itself or in the plain methods of its class. */
     private boolean calls(MethodModel method, Pattern callees) {
-        return writes.bodyOf(use(method)).stream()
-                .anyMatch(each -> callees.matcher(each.use.owner() + '.' + each.use.name())
-                        .matches());
+        return calls(use(method), callees, new HashSet<>());
+    }
+
+    private boolean calls(Use method, Pattern callees, Set<Use> searched) {
+        return searched.add(method)
+                && writes.bodyOf(method).stream()
+                        .map(each -> each.use)
+                        .anyMatch(each -> callees.matcher(each.owner() + '.' + each.name())
+                                        .matches()
+                                || (each.owner().equals(type.name())
+                                        && !each.isField()
+                                        && isPlain(each)
+                                        && calls(each, callees, searched)));
     }
 
     /** Returns whether a method is synchronized, or makes only harmless calls once it has released its monitor. */

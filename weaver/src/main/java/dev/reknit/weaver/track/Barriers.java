@@ -134,6 +134,8 @@ final class Barriers extends Operands {
             if (each.getSort() == Type.OBJECT && !Escapes.isValue(each)) {
                 emit.reportParameter(local);
                 reportRoot(each, local);
+            } else if (body.checkpointed() && parts != null && parts.isEntityArray(each)) {
+                emit.reportEntity(local, openFields.type().name());
             }
             local += each.getSize();
         }
@@ -161,7 +163,7 @@ final class Barriers extends Operands {
 
     /** Reports the result on top of the stack if it may be an entity. */
     private void reportResult(Type result) {
-        if (parts != null && !body.isConstructor() && parts.isEntity(result)) {
+        if (parts != null && !body.isConstructor() && (parts.isEntity(result) || parts.isEntityArray(result))) {
             emit.afterEntity(openFields.type().name());
         }
     }

@@ -62,6 +62,10 @@ final class PartParameters {
                                 .anyMatch(StateWrites::isAnnotated));
     }
 
+    boolean isEntityArray(Type received) {
+        return received.getSort() == Type.ARRAY && isEntity(received.getElementType());
+    }
+
     /** Returns whether a method declares {@code arguments = false}. */
     boolean keepsArguments(String name, String descriptor) {
         return type.method(name.substring(name.lastIndexOf('$') + 1), descriptor).stream()

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * through a generated static bridge method. Serializable references are left unchanged, since their serial form names
  * the target method.
  *
+ * <p>The bridge also reports the entities that a reference receives, as the body of a lambda does.
+ *
  * <p>A direct call gets a bridge too if it returns a <i>view</i> of a collection, such as {@code keySet()}, that the
  * code may keep. That bridge tells the runtime which collection the view writes to.
  *
@@ -34,17 +36,23 @@ import org.jspecify.annotations.Nullable;
 final class ReferenceBridges {
     private static final int STACK = 6;
     private static final Type OBJECT = Type.getObjectType(Names.OBJECT);
+    private static final String RECEIVED = "(Ljava/lang/Object;Ljava/lang/Class;)V";
 
     private final ClassModel type;
     private final TouchRules rules;
     private final ClassIndex index;
 
+    /** Null if the class has no checkpointed method. */
+    private final @Nullable PartParameters parts;
+
     /** The generated bridges, keyed by target and descriptor. */
     private final Map<String, Bridge> bridges = new LinkedHashMap<>();
 
-    private record Bridge(String name, String descriptor, Handle target, int line, boolean registersView) {}
+    private record Bridge(
+            String name, String descriptor, Handle target, int captured, int line, boolean registersView) {}
 
-    ReferenceBridges(ClassModel type, TouchRules rules, ClassIndex index) {
+    ReferenceBridges(ClassModel type, TouchRules rules, ClassIndex index, @Nullable PartParameters parts) {
+        this.parts = parts;
         this.type = type;
         this.rules = rules;
         this.index = index;
@@ -83,7 +91,7 @@ final class ReferenceBridges {
                 if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
                         && !isSerializable(arguments)
                         && arguments[1] instanceof Handle target
-                        && (barriers(target) != null || use(target) != null)) {
+                        && (barriers(target) != null || use(target) != null || receivesEntity(target, descriptor))) {
                     Type[] captured = Type.getArgumentTypes(descriptor);
                     Object[] replaced = arguments.clone();
                     replaced[1] = bridge(target, captured, line, /* registersView= */ false);
@@ -94,6 +102,25 @@ final class ReferenceBridges {
                 }
             }
         };
+    }
+
+    /** Returns whether a reference, which a factory of the given descriptor creates, has an entity as a parameter. */
+    private boolean receivesEntity(Handle target, String factory) {
+        boolean isLambda = target.getOwner().equals(type.name())
+                && type.method(target.getName(), target.getDesc())
+                        .filter(each -> !each.has(Opcodes.ACC_SYNTHETIC))
+                        .isEmpty()
+                && target.getName().contains("$");
+        return parts != null
+                && !isLambda
+                && target.getTag() != Opcodes.H_INVOKESPECIAL
+                && Arrays.stream(operands(target))
+                        .skip(Type.getArgumentCount(factory))
+                        .anyMatch(this::isEntity);
+    }
+
+    private boolean isEntity(Type parameter) {
+        return parts != null && parameter.getSort() == Type.OBJECT && parts.isEntity(parameter);
     }
 
     /** Tests the flags that {@code LambdaMetafactory.altMetafactory} takes as its fourth bootstrap argument. */
@@ -161,10 +188,11 @@ final class ReferenceBridges {
         String descriptor = registersView
                 ? Type.getMethodDescriptor(result, parameters)
                 : Type.getMethodDescriptor(declared(result), declared(parameters));
-        String key = target + descriptor + registersView;
+        String key = target + descriptor + captured.length + registersView;
         Bridge bridge = bridges.get(key);
         if (bridge == null) {
-            bridge = new Bridge(Names.REFERENCE + bridges.size(), descriptor, target, line, registersView);
+            bridge = new Bridge(
+                    Names.REFERENCE + bridges.size(), descriptor, target, captured.length, line, registersView);
             bridges.put(key, bridge);
         }
         return new Handle(Opcodes.H_INVOKESTATIC, type.name(), bridge.name(), descriptor, type.isInterface());
@@ -222,6 +250,11 @@ final class ReferenceBridges {
             code.visitVarInsn(parameters[i].getOpcode(Opcodes.ILOAD), slots);
             if (parameters[i].equals(OBJECT) && !operands[i].equals(OBJECT)) {
                 code.visitTypeInsn(Opcodes.CHECKCAST, operands[i].getInternalName());
+            }
+            if (i >= bridge.captured() && !bridge.registersView() && isEntity(operands[i])) {
+                code.visitInsn(Opcodes.DUP);
+                code.visitLdcInsn(Type.getObjectType(type.name()));
+                code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.ROOTS, "received", RECEIVED, false);
             }
             slots += parameters[i].getSize();
         }

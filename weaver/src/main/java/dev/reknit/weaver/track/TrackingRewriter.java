@@ -100,8 +100,8 @@ public final class TrackingRewriter extends ClassVisitor {
         this.index = index;
         this.escapes = new Escapes(type, nest, index);
         this.openFields = new OpenFields(type, nest, index);
-        this.bridges = new ReferenceBridges(type, escapes.touches(), index);
         this.scan = new BarrierScan(type, nest, escapes, openFields, checkpointed);
+        this.bridges = new ReferenceBridges(type, escapes.touches(), index, scan.parts);
         this.plainCreations = PlainCreations.in(classFile, openFields);
         this.collectors = new CollectorSites(plainCreations);
         this.serialVersion = tracked == null && saved == null ? null : SerialVersion.toState(type, index);

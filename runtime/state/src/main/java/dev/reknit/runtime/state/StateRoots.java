@@ -31,6 +31,9 @@ public final class StateRoots {
 
     private int compactedFrom = MIN_COMPACTED;
 
+    /** The end of the roots that were last handed over. No hand-over filters them again, so recursion stays linear. */
+    private int filteredEnd;
+
     StateRoots(UndoLog log) {
         this.log = log;
     }
@@ -70,14 +73,21 @@ public final class StateRoots {
         }
     }
 
-    /** Called when the code of a class with checkpointed methods has received an object that may be an entity. */
+    /** Called when the code of a class with checkpointed methods has received an entity, or an array of them. */
     public static void received(@Nullable Object object, Class<?> receiver, @Nullable UndoLog log) {
-        if (log != null && object instanceof Tracked && !log.roots.isNewSince(log.scopeEpoch(), object)) {
+        if (log != null
+                && (object instanceof Tracked || object instanceof Object[])
+                && !log.roots.isNewSince(log.scopeEpoch(), object)) {
             Object self = log.scopes().innermost().actsFor();
             if (self == null || receiver.isInstance(self)) { // Otherwise that class only serves another one.
                 log.roots.add(object);
             }
         }
+    }
+
+    /** The same, for code that has no log at hand. */
+    public static void received(@Nullable Object object, Class<?> receiver) {
+        received(object, receiver, UndoLog.current());
     }
 
     // ---- scopes
@@ -109,14 +119,16 @@ public final class StateRoots {
 
     /** Passes the roots of a nested scope that leaves entries to the enclosing scope, except for new objects. */
     void handOver(LogScope scope) {
-        int kept = starts[2 * scope.depth];
+        int start = starts[2 * scope.depth];
         boolean hasEntries = log.endPosition() != scope.start();
+        int kept = hasEntries ? Math.clamp(filteredEnd, start, roots.size()) : start;
         for (int i = kept; hasEntries && i < roots.size(); i++) {
             if (!isNewSince(log.scopes().epochOf(0), roots.get(i))) {
                 roots.set(kept++, roots.get(i));
             }
         }
         truncate(roots, kept);
+        filteredEnd = kept > start ? kept : Math.min(filteredEnd, start);
         truncate(unrestored, starts[2 * scope.depth + 1]);
         Object receiver = scope.receiver();
         if (hasEntries
@@ -141,6 +153,7 @@ public final class StateRoots {
     void clear() {
         roots.clear();
         unrestored.clear();
+        filteredEnd = 0;
         compactedFrom = MIN_COMPACTED;
     }
 

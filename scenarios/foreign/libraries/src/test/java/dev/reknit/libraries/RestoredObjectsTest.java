@@ -56,6 +56,8 @@ class RestoredObjectsTest {
                 Check.fail();
             }
             @Checkpointed void debit() { repository.find().debit(); index.get(1).debit(); Check.fail(); }
+            @Checkpointed void byReference() { repository.all().forEach(Account::debit); Check.fail(); }
+            @Checkpointed void byArray(Account... given) { given[0].debit(); repository.array()[0].debit(); Check.fail(); }
             @Checkpointed void describe(StringBuilder text) { text.append("tried"); Check.fail(); }
             @Checkpointed void copy() {
                 var source = java.lang.foreign.MemorySegment.ofArray(new byte[] {7, 8});
@@ -72,6 +74,9 @@ class RestoredObjectsTest {
                 Check.print("static", it::count, () -> FAILURES[0] + " " + LINES);
                 Check.print("table", it::fill, () -> Arrays.stream(table).filter(row -> row != null && row[0] == 1).count());
                 Check.print("entities", it::debit, () -> it.repository.find().debits() + " " + it.accounts.get(1).debits());
+                Account given = new Account();
+                Check.print("reference", it::byReference, () -> it.repository.find().debits());
+                Check.print("arrays", () -> it.byArray(given), () -> it.repository.find().debits() + " " + given.debits());
                 Check.print("text", () -> it.describe(text), () -> text);
                 Check.print("segment", it::copy, () -> Arrays.toString(it.bytes));
                 Check.print("sublist", it::append, () -> it.numbers);
@@ -79,7 +84,12 @@ class RestoredObjectsTest {
         }
         class Counter { private int value; void increment() { value++; } int value() { return value; } }
         class Account { private int debits; void debit() { debits++; } int debits() { return debits; } }
-        class Repository { private final Account row = new Account(); Account find() { return row; } }
+        class Repository {
+            private final Account row = new Account();
+            Account find() { return row; }
+            List<Account> all() { return List.of(row); }
+            Account[] array() { return new Account[] {row}; }
+        }
         class Audit {
             private final List<String> lines = new ArrayList<>();
             void add(String line) { lines.add(line); }
@@ -132,6 +142,17 @@ class RestoredObjectsTest {
                 [[|@Checkpointed]] void add(String event) { buffer.add(event); }
                 @Checkpointed void flush() { buffer = new ConcurrentLinkedQueue<>(); Check.fail(); }
             }
+            static class Mailbox {
+                [[private final java.util.concurrent.locks.Lock lock = new java.util.concurrent.locks.ReentrantLock();|]]
+                [[private final java.util.concurrent.locks.Condition filled = lock.newCondition();|]]
+                private int letters;
+                [[@Checkpointed|synchronized]] void take() throws Exception {
+                    [[lock.lock(); try { while (letters == 0) filled.await(); } finally { lock.unlock(); }|while (letters == 0) wait();]]
+                    letters--;
+                }
+                @Checkpointed [[|synchronized]] void put() { letters++; wake(); }
+                private void wake() { [[lock.lock(); filled.signal(); lock.unlock();|notifyAll();]] }
+            }
             static class Hashes {
                 [[|@Ephemeral]] private final transient MessageDigest digest;
                 private int sums;
@@ -152,6 +173,11 @@ class RestoredObjectsTest {
                 Events events = new Events();
                 events.add("first");
                 Check.print("events", events::flush, () -> events.buffer);
+                Mailbox mailbox = new Mailbox();
+                FutureTask<Object> consumer = new FutureTask<>(() -> { mailbox.take(); return null; });
+                Thread thread = Thread.ofPlatform().start(consumer);
+                while (thread.isAlive() && thread.getState() != Thread.State.WAITING) Thread.yield();
+                Check.print("mailbox", () -> { mailbox.put(); consumer.get(); }, () -> mailbox.letters);
                 Hashes hashes = new Hashes();
                 Check.print("digest", hashes::sum, () -> hashes.sums);
             }
@@ -249,6 +275,8 @@ class RestoredObjectsTest {
                         "static: declined 1 {a=[line]}",
                         "table: declined 1100",
                         "entities: declined 0 0",
+                        "reference: declined 0",
+                        "arrays: declined 0 0",
                         "text: declined tried",
                         "segment: declined [0, 0]",
                         "sublist: declined [1, 2]");
@@ -269,6 +297,7 @@ class RestoredObjectsTest {
                         "task: refused {}",
                         "cart: refused 0",
                         "events: refused [first]",
+                        "mailbox: refused 1",
                         "digest: refused 0");
     }
 
@@ -288,6 +317,7 @@ class RestoredObjectsTest {
                         "task: declined {}",
                         "cart: declined 0",
                         "events: declined [first]",
+                        "mailbox: returned 0",
                         "digest: declined 0");
     }
 
