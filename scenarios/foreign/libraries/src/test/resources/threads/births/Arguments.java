@@ -10,7 +10,7 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.*;
 import org.library.*;
 
-/** Checks that a failed call restores the arguments that are parts of its state, and no others. */
+/** Checks that a failed call restores the arguments that are parts of its state or entities, and no others. */
 public class Arguments {
     interface Shippable {
         void ship();
@@ -124,17 +124,16 @@ public class Arguments {
 
         Order other = new Order();
         thrownBy(() -> shop.ship(other));
-        expect("no part", other.state, "shipped");
+        expect("entity", other.state, "open");
         for (Order each : List.of(order, new Order())) {
-            String expected = each == order ? "open" : "shipped";
             new Rows().call(() -> thrownBy(() -> shop.ship(each)));
-            expect("failed nested call", each.state, expected);
+            expect("failed nested call", each.state, "open");
             each.state = "open";
             thrownBy(() -> new Rows().call(() -> {
                 shop.change(each, () -> {});
                 fail();
             }));
-            expect("failed caller", each.state, expected);
+            expect("failed caller", each.state, "open");
         }
         expect("rows are not copied", shop.count(Collections.nCopies(1_000, other)), shop.count(List.of()));
     }

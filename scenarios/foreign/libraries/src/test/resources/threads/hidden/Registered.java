@@ -23,7 +23,7 @@ public class Registered {
             balance += amount;
         }
 
-        void add(int count) {
+        private void add(int count) {
             items.merge("tea", count, Integer::sum);
         }
     }

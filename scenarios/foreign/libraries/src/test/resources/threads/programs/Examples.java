@@ -90,7 +90,7 @@ public class Examples {
 
         @Checkpointed void byReference() { next.getAsInt(); throw new Declined(); }
 
-        @Checkpointed
+        @Checkpointed(arguments = false)
         void byArgument(AtomicInteger alias, Queue<Integer> jobs) {
             jobs.add(alias.incrementAndGet());
             throw new Declined();
@@ -106,7 +106,9 @@ public class Examples {
         @Checkpointed
         void byTask() {
             version++;
-            CompletableFuture.runAsync(() -> { limit++; add(counter, queue); }, task -> new Thread(task).start())
+            // The list hides the writes from the build, as a library's method does that forks and waits.
+            Service it = List.of(this).getFirst();
+            CompletableFuture.runAsync(() -> { it.limit++; add(it.counter, it.queue); }, task -> new Thread(task).start())
                     .join();
             throw new Declined();
         }

@@ -36,7 +36,7 @@ public class Races {
 
         @Checkpointed
         void checkout(int order) {
-            inventory.sell(order);
+            Objects.requireNonNull(inventory).sell(order); // The build does not see that this object is shared.
             Thread.yield();
             if (order % 20 == 0) throw new Declined();
         }

@@ -204,6 +204,7 @@ class Lazy {
         return (Integer) value;
     }
 
+    @Checkpointed
     public void lower() { price = total() - 1; }
 
     @Checkpointed

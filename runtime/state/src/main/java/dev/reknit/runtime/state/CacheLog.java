@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * undo log has one instance.
  */
 final class CacheLog {
-    /** Undoes an entry of the references {@code cache, key, old value, new value}. An absent value is null. */
+    /** Undoes an entry of the references {@code cache, key, old value, new value, recomputed}. An absent value is null. */
     static final Undo KEY = new KeyUndo();
 
     /** The methods that use only the key in their first argument. */
@@ -34,7 +34,20 @@ final class CacheLog {
     private final List<Deferred> deferred = new ArrayList<>(0);
     private int changes;
 
-    private record Deferred(Object cache, @Nullable Object holder, boolean isTransient) {}
+    private static final class Deferred {
+        final Object cache;
+        final @Nullable Object holder;
+        final boolean isTransient;
+
+        /** Whether the call has read an entry, from which it may compute the values that it puts. */
+        boolean isRead;
+
+        Deferred(Object cache, @Nullable Object holder, boolean isTransient) {
+            this.cache = cache;
+            this.holder = holder;
+            this.isTransient = isTransient;
+        }
+    }
 
     CacheLog(UndoLog log) {
         this.log = log;
@@ -90,18 +103,21 @@ final class CacheLog {
         } else {
             UndoLog.copyRead(found.cache, old, log);
         }
-        WriteEvidence.of(log).uses.afterMethod(() -> logChange(found.cache, key, old, map.get(key)));
+        boolean isRecomputed = found.isRead && method.equals("put");
+        found.isRead |= method.startsWith("get");
+        WriteEvidence.of(log).uses.afterMethod(() -> logChange(found.cache, key, old, map.get(key), isRecomputed));
         return true;
     }
 
-    private void logChange(Object cache, Object key, @Nullable Object old, @Nullable Object now) {
+    private void logChange(Object cache, Object key, @Nullable Object old, @Nullable Object now, boolean isRecomputed) {
         if (now != old) {
             changes++;
-            log.beginEntry(/* moreReferences= */ 4, /* moreNumbers= */ 0);
+            log.beginEntry(/* moreReferences= */ 5, /* moreNumbers= */ 0);
             log.put(cache);
             log.put(key);
             log.put(old);
             log.put(now);
+            log.put(Boolean.valueOf(isRecomputed));
             log.endEntry(KEY);
         }
     }
@@ -130,16 +146,21 @@ final class CacheLog {
         changes = 0;
     }
 
-    /** Restores a key unless another thread, or an eviction, has changed it since. */
+    /** Restores a key unless another thread, or an eviction, has changed it since. Another value in place of a recomputed one is a conflict. */
     private static final class KeyUndo extends Undo {
         @Override
         protected void undo(UndoLog log) {
+            boolean isRecomputed = Objects.equals(log.takeReference(), true);
             Object own = log.takeReference();
             Object old = log.takeReference();
             Object key = Objects.requireNonNull(log.takeReference());
             Object cache = Objects.requireNonNull(log.takeReference());
             if (!log.rollback().isOutsideState(cache)) {
-                Objects.requireNonNull(CacheCodec.mapOf(cache)).compute(key, (_, now) -> now == own ? old : now);
+                Object left = Objects.requireNonNull(CacheCodec.mapOf(cache))
+                        .compute(key, (_, now) -> now == own ? old : now);
+                if (isRecomputed && left != null && left != old) {
+                    log.rollback().conflict(cache, /* place= */ null);
+                }
             }
         }
 

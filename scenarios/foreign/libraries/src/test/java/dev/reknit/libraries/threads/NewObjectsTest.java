@@ -56,7 +56,7 @@ class NewObjectsTest {
     @ParameterizedTest
     @EnumSource(names = {"PLUGIN", "AGENT"})
     @SlowExcept(2)
-    void argument_isRestoredOnlyIfItIsAPart(Setup setup) throws Exception {
+    void argument_isRestoredOnlyIfItIsAPartOrAnEntity(Setup setup) throws Exception {
         check(setup, "Arguments", "parts", STRICT);
     }
 

@@ -98,7 +98,7 @@ final class RandomClass {
                 + (kind.isPrimitive() ? "" : pick("final ", ""));
         target.add("%s%s %s = %s;".formatted(modifiers, kind.type, field, kind.initializer));
         if (kind.isPrimitive()) {
-            target.add("void %s(long more) { %s += more; }".formatted(field, field));
+            target.add("private void %s(long more) { %s += more; }".formatted(field, field));
         } else {
             target.add("%s %s() { return %s; }".formatted(kind.type, field, field));
         }
@@ -122,7 +122,7 @@ final class RandomClass {
             }
         }
         body.add("if (fails) throw new Declined();");
-        return "%s void m%s(%s argument, boolean fails) throws Exception {\n%s}"
+        return "%s(arguments = false) void m%s(%s argument, boolean fails) throws Exception {\n%s}"
                 .formatted(annotation, index, argument.kind().type.replace("volatile ", ""), lines(body, 4));
     }
 
