@@ -45,10 +45,9 @@ final class AwaitedTasks {
             + "\\.(join|get|\\w*[aA]wait\\w*|close|invoke|invokeAll|invokeAny)");
 
     /** The methods of the JDK whose result is, or yields, a part of their receiver. */
-    private static final Set<String> PARTS = Set.of(("get getOrDefault computeIfAbsent getFirst getLast peek getValue"
-                    + " orElseThrow values keySet entrySet subList iterator next stream parallelStream parallel"
-                    + " unordered filter sorted distinct skip limit requireNonNull")
-            .split(" "));
+    private static final Pattern PARTS = Pattern.compile(
+            "get(OrDefault|First|Last|Value)?|computeIfAbsent|peek|orElseThrow|values|keySet|entrySet|subList"
+                    + "|iterator|next|stream|parallelStream|parallel|unordered|filter|sorted|distinct|skip|limit|requireNonNull");
 
     /** Limits the methods that are read, since each may be read once for each of its paths. */
     private static final int MAX_VISITS = 500;
@@ -252,7 +251,7 @@ final class AwaitedTasks {
         } else if (member.isField()) {
             return writes.isSavedField(member) ? holder + '.' + member.name() : null;
         } else if (RawClassFile.isPlatform(member.owner())) {
-            return PARTS.contains(member.name()) ? holder : null;
+            return PARTS.matcher(member.name()).matches() ? holder : null;
         }
         List<Access> getter = writes.bodyOf(member);
         return getter.size() == 1 && getter.getFirst().use.isField()

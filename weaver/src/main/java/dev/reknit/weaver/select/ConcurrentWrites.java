@@ -161,14 +161,14 @@ final class ConcurrentWrites {
         // A waiting method would keep the object's lock if it were annotated.
         boolean waits = calls(method, WAITING)
                 || type.methods().stream().anyMatch(each -> writers.contains(each.display()) && calls(each, WAITING));
+        String remedy = waits
+                ? "declare all these methods synchronized, with wait() and notifyAll()"
+                : "move those writes into a short method with @Checkpointed";
         problems.error(
                 annotationUse,
                 "writes " + String.join(", ", fields) + ", which another thread can change by "
-                        + String.join(", ", writers) + " before a rollback has ended; "
-                        + (waits
-                                ? "declare all these methods synchronized, and use wait() and notifyAll()"
-                                : "move those writes into a short method with @Checkpointed")
-                        + ", or mark what is not state @Ephemeral");
+                        + String.join(", ", writers) + " before a rollback has ended; " + remedy
+                        + "; use @Ephemeral on a field that is not state");
     }
 
     private Map<String, Map<String, Boolean>> plainWriters() {

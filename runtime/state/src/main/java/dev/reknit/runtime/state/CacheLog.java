@@ -37,15 +37,15 @@ final class CacheLog {
     private static final class Deferred {
         final Object cache;
         final @Nullable Object holder;
-        final boolean isTransient;
+        final boolean isInTransientField;
 
         /** Whether the call has read an entry, from which it may compute the values that it puts. */
         boolean isRead;
 
-        Deferred(Object cache, @Nullable Object holder, boolean isTransient) {
+        Deferred(Object cache, @Nullable Object holder, boolean isInTransientField) {
             this.cache = cache;
             this.holder = holder;
-            this.isTransient = isTransient;
+            this.isInTransientField = isInTransientField;
         }
     }
 
@@ -54,18 +54,18 @@ final class CacheLog {
     }
 
     /** Returns whether an object is a cache whose copy can wait. The use barriers must see each of its uses. */
-    boolean defers(Object object, @Nullable Object holder, boolean isTransient, CopyingScope scope) {
+    boolean defers(Object object, @Nullable Object holder, boolean isInTransientField, CopyingScope scope) {
         if (object instanceof Map
                 || changes >= MAX_CHANGES
                 || !CacheCodec.covers(object.getClass())
                 || !scope.reliesOnUseBarriers()
                 || log.newObjects.mayBeReplayed()
                 || scope.isCopiedByAnyEnclosing(object)
-                || (!isTransient && isSaved(holder))) {
+                || (!isInTransientField && isSaved(holder))) {
             return false;
         }
         return find(object) != null
-                || (deferred.size() < MAX_DEFERRED && deferred.add(new Deferred(object, holder, isTransient)));
+                || (deferred.size() < MAX_DEFERRED && deferred.add(new Deferred(object, holder, isInTransientField)));
     }
 
     private static boolean isSaved(@Nullable Object holder) {
@@ -98,7 +98,7 @@ final class CacheLog {
         }
         ConcurrentMap<Object, Object> map = Objects.requireNonNull(CacheCodec.mapOf(found.cache));
         Object old = map.get(key);
-        if (old != null && found.isTransient) {
+        if (old != null && found.isInTransientField) {
             scope.reachTransient(found.cache, old);
         } else {
             UndoLog.copyRead(found.cache, old, log);
@@ -137,7 +137,7 @@ final class CacheLog {
     }
 
     private void copy(Deferred cache) {
-        log.scopes().innermost().copyNow(cache.cache, cache.holder, cache.isTransient);
+        log.scopes().innermost().copyNow(cache.cache, cache.holder, cache.isInTransientField);
     }
 
     /** Drops all references, after the outermost scope. */

@@ -37,6 +37,7 @@ class MessagesTest {
     private static final Set<String> PARTS = Set.of(
             "@…, … not possible by AspectJ: ",
             "there is no method ",
+            "the state of ….",
             ": there is no class ",
             "binary names of classes that … sees, such as com.acme.Foo$Inner…: there is no such class",
             ".… was not called, since its changes would not be saved: ",
