@@ -96,7 +96,7 @@ public final class Guard {
 
     /** Declares whether the calls of a guard are {@link Idempotent}; pass it to {@link #of}. */
     public static PolicySettings<Idempotent> idempotent(boolean idempotent) {
-        return policy(Idempotent.class).with(Idempotent::value, idempotent);
+        return policy(Idempotent.class).set("value", idempotent); // A method reference would slow the first call.
     }
 
     /** Selects a {@linkplain Configured named configuration} for the policies passed to {@link #of} with it. */

@@ -194,7 +194,7 @@ public final class PolicySettings<A extends Annotation> {
         return lambdas.getOrDefault(attribute, Map.of()).get(name);
     }
 
-    private PolicySettings<A> set(String attribute, Object value) {
+    PolicySettings<A> set(String attribute, Object value) {
         Map<String, Object> more = new LinkedHashMap<>(values);
         more.put(attribute, value);
         return new PolicySettings<>(type, more, lambdas, importedName);

@@ -160,7 +160,7 @@ final class ReplayMistakes {
                     of(
                             "Leader",
                             plain("@LeaderOnly(\"Self\") int step() { return 1; }"),
-                            "ERROR|make it void, or use @Locked",
+                            "ERROR|make it void",
                             "1",
                             LOCKS + plain(COUNT + "@LeaderOnly(\"Self\") void step() { n++; }"),
                             LOCKS + plain(COUNT + "@Locked(\"Self\") int step() { return ++n; }")),
