@@ -108,7 +108,7 @@ abstract class CopyingScope extends Scope {
                 capture.root(argument, plan.parameter(i));
                 log.threads.copiedRoot(argument, runAndLog(capture), depth);
             }
-            if (plan.arguments() || argument instanceof Tracked) {
+            if (plan.arguments() || StateRoots.isEntity(argument)) {
                 log.roots.add(argument);
             }
         }

@@ -38,11 +38,16 @@ public final class StateRoots {
         this.log = log;
     }
 
+    /** An object of a woven library is no entity, so that weaving the library changes no result. */
+    static boolean isEntity(@Nullable Object object) {
+        return object instanceof Tracked && !CopyRules.isOfWovenLibrary(object);
+    }
+
     // ---- barriers
 
     /** Called on entry to a checkpointed method. A tracked argument is an entity. */
     public static void argument(@Nullable Object argument, UndoLog log) {
-        if (argument instanceof Tracked) {
+        if (isEntity(argument)) {
             log.roots.add(argument);
         }
     }
@@ -76,7 +81,7 @@ public final class StateRoots {
     /** Called when the code of a class with checkpointed methods has received an entity, or an array of them. */
     public static void received(@Nullable Object object, Class<?> receiver, @Nullable UndoLog log) {
         if (log != null
-                && (object instanceof Tracked || object instanceof Object[])
+                && (isEntity(object) || object instanceof Object[])
                 && !log.roots.isNewSince(log.scopeEpoch(), object)) {
             Object self = log.scopes().innermost().actsFor();
             if (self == null || receiver.isInstance(self)) { // Otherwise that class only serves another one.

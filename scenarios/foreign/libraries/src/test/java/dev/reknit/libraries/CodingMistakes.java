@@ -444,10 +444,11 @@ final class CodingMistakes {
                                     "static class Cell { int n; void set(int to) { n = to; } } Cell cell = new Cell(); Object show() { return cell.n; } @Journaled void step() { cell.set(cell.n + 1); }")),
                     of(
                             "Threads",
-                            durable(COUNT + "@Atomic void step() { n++; CompletableFuture.runAsync(() -> { }); }"),
-                            "WARNING|do that work in this thread, or when the call has returned",
+                            durable(COUNT + "@Atomic void step() { CompletableFuture.runAsync(() -> n++).join(); }"),
+                            "ERROR|let the tasks return their results, and make the changes after the wait",
                             "2",
-                            durable(COUNT + "@Atomic void step() { Runnable work = () -> n++; work.run(); }"),
+                            durable(COUNT
+                                    + "@Atomic void step() { n += CompletableFuture.supplyAsync(() -> 1).join(); }"),
                             caller(
                                     "data.step(); CompletableFuture.runAsync(data::show).join();",
                                     COUNT + "@Atomic void step() { n++; }")),
