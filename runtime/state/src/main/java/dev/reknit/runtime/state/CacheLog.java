@@ -1,7 +1,6 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.state.codecs.CacheCodec;
-import dev.reknit.runtime.state.threads.WriteEvidence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,20 +80,20 @@ final class CacheLog {
         return null;
     }
 
-    /** Called before a method of an object. Returns whether the object is a cache that this class has dealt with. */
-    boolean using(@Nullable Object target, @Nullable Object key, String method) {
+    /** Called before a method of an object. Returns the task to run after that method, or null unless the object is a cache that this class deals with. */
+    @Nullable Runnable using(@Nullable Object target, @Nullable Object key, String method) {
         Deferred found = find(target);
         LogScope scope = log.scopes().innermost();
         if (found == null || scope.hasCopied(found.cache)) {
-            return false;
+            return null;
         } else if (WITHOUT_ENTRIES.contains(method)) {
-            return true;
+            return () -> {};
         } else if (key == null
                 || !KEYED.contains(method)
                 || changes >= MAX_CHANGES
                 || scope.isCopiedByAnyEnclosing(found.cache)) {
             copy(found);
-            return false;
+            return null;
         }
         ConcurrentMap<Object, Object> map = Objects.requireNonNull(CacheCodec.mapOf(found.cache));
         Object old = map.get(key);
@@ -105,8 +104,7 @@ final class CacheLog {
         }
         boolean isRecomputed = found.isRead && method.equals("put");
         found.isRead |= method.startsWith("get");
-        WriteEvidence.of(log).uses.afterMethod(() -> logChange(found.cache, key, old, map.get(key), isRecomputed));
-        return true;
+        return () -> logChange(found.cache, key, old, map.get(key), isRecomputed);
     }
 
     private void logChange(Object cache, Object key, @Nullable Object old, @Nullable Object now, boolean isRecomputed) {

@@ -51,7 +51,11 @@ public final class UseLog {
         }
         CallUses uses = WriteEvidence.of(log).uses;
         int token = uses.token();
-        int _ = uses.writing(log.caches.using(target, key, member) ? null : target, key, member);
+        Runnable ofCache = log.caches.using(target, key, member);
+        if (ofCache != null) {
+            uses.afterMethod(ofCache);
+        }
+        int _ = uses.writing(ofCache == null ? target : null, key, member);
         return token;
     }
 

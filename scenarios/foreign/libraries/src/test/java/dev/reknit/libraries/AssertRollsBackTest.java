@@ -100,7 +100,7 @@ class AssertRollsBackTest {
                 }
                 @Checkpointed int size() { return items.size(); }
                 @Checkpointed void addElsewhere(int amount) {
-                    CompletableFuture.runAsync(() -> elsewhere += amount).join();
+                    CompletableFuture.runAsync(() -> List.of(this).getFirst().elsewhere += amount).join();
                 }
                 @Checkpointed(restoreOn = java.io.IOException.class) void selective() { items.clear(); }
                 @Retry @Timeout(60_000) @Fallback(fallbackMethod = "skip") @Checkpointed

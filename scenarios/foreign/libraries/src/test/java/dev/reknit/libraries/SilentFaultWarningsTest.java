@@ -81,7 +81,7 @@ class SilentFaultWarningsTest {
                         WeaveCode.STATE_HAS_POOL_INSTANCES,
                         "pool (\\S+) .* field (\\w+)",
                         """
-                interface Carrier { void book(); }
+                interface Carrier { @Idempotent void book(); }
                 class Van implements Carrier { public void book() {} }
                 @Ephemeral interface Service { void book(); }
                 class Stateless { List<Carrier> all; @Redundant(from = "all") Carrier pool; @Retry void run() {} }

@@ -38,6 +38,8 @@ class MessagesTest {
             "@…, … not possible by AspectJ: ",
             "there is no method ",
             "the state of ….",
+            "declare all these methods synchronized, with wait() and notifyAll()…move those writes into a short"
+                    + " method with @Checkpointed",
             ": there is no class ",
             "binary names of classes that … sees, such as com.acme.Foo$Inner…: there is no such class",
             ".… was not called, since its changes would not be saved: ",

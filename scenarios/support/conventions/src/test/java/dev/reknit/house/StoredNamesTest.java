@@ -45,6 +45,7 @@ class StoredNamesTest {
             "runtime.SlowPathSignal",
             "runtime.internal.UnguardedFailure",
             "runtime.redundancy.PoolProxy$FailedResult",
+            "spring.internal.advice.CarriedOutcome",
             // Errors, which halt a run without an outcome.
             "runtime.state.verify.RollbackTrial$InjectedFailure",
             "workflow.internal.execution.Halt",

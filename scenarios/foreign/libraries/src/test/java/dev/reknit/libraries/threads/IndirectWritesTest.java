@@ -23,14 +23,14 @@ class IndirectWritesTest {
 
         assertThat(application.run(Setup.PLUGIN, "com.acme.Hidden", "run"))
                 .containsExactly(
-                        "thread-local: 0 [1, 2, 3][1, 2]0[]{}",
-                        "range: 0 [1, 2, 3][1, 2]0[]{}",
-                        "iterable: 0 [1, 2, 3][1, 2]0[]{}",
-                        "composed: 0 [1, 2, 3][1, 2]0[]{}",
-                        "wrapped: 0 [1, 2, 3][1, 2]0[]{}",
-                        "beyond the search: 1 [1, 2, 3][1, 2]1[]{}",
-                        "timed: 1 [1, 2, 3][1, 2]0[]{tea=2}",
-                        "thrown: 1 [1, 2, 3][1, 2]0[]{tea=2}",
+                        "thread-local: 0 [1, 2, 3][1, 2]0[1]{}",
+                        "range: 0 [1, 2, 3][1, 2]0[1]{}",
+                        "iterable: 0 [1, 2, 3][1, 2]0[1]{}",
+                        "composed: 0 [1, 2, 3][1, 2]0[1]{}",
+                        "wrapped: 0 [1, 2, 3][1, 2]0[1]{}",
+                        "beyond the search: 1 [1, 2, 3][1, 2]1[1]{}",
+                        "timed: 1 [1, 2, 3][1, 2]0[1]{tea=2}",
+                        "thrown: 1 [1, 2, 3][1, 2]0[1]{tea=2}",
                         "open: 0",
                         "large: 1");
         assertThat(application.run(Setup.PLUGIN, "com.acme.Overlaps", "overlaps", "-Xmx48m"))
