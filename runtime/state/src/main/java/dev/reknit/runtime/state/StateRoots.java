@@ -81,6 +81,7 @@ public final class StateRoots {
     /** Called when the code of a class with checkpointed methods has received an entity, or an array of them. */
     public static void received(@Nullable Object object, Class<?> receiver, @Nullable UndoLog log) {
         if (log != null
+                && object != null
                 && (isEntity(object) || object instanceof Object[])
                 && !log.roots.isNewSince(log.scopeEpoch(), object)) {
             Object self = log.scopes().innermost().actsFor();
