@@ -21,7 +21,7 @@ public class Cart {
 
     @Checkpointed
     void order(int article, Runnable payment) {
-        stock.take(article);
+        Objects.requireNonNull(stock).take(article); // The build does not see that the stock is shared.
         payment.run();
     }
 
