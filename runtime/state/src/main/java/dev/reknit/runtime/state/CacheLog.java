@@ -80,8 +80,12 @@ final class CacheLog {
         return null;
     }
 
-    /** Called before a method of an object. Returns the task to run after that method, or null unless the object is a cache that this class deals with. */
-    @Nullable Runnable using(@Nullable Object target, @Nullable Object key, String method) {
+    /**
+     * Called before a method of an object. Returns the task to run after that method, or null unless the object is a
+     * cache that this class deals with.
+     */
+    @Nullable
+    Runnable using(@Nullable Object target, @Nullable Object key, String method) {
         Deferred found = find(target);
         LogScope scope = log.scopes().innermost();
         if (found == null || scope.hasCopied(found.cache)) {
