@@ -1,5 +1,7 @@
 package dev.reknit.weaver.select;
 
+import net.bytebuddy.jar.asm.Type;
+import dev.reknit.weaver.check.state.PartParameters;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Handoffs.Handoff;
 import dev.reknit.weaver.check.MemberAccesses.Access;
@@ -103,8 +105,16 @@ final class AwaitedTasks {
     }
 
     void check(Problems problems) {
-        Map<Integer, String> receiver = at.guarded().isStatic() ? Map.of() : Map.of(0, "");
-        visit(new Visit(ReachedCalls.use(at.type(), at.guarded()), receiver, Runner.CALLER));
+        Map<Integer, String> roots = new HashMap<>(at.guarded().isStatic() ? Map.of() : Map.of(0, ""));
+        PartParameters parts = new PartParameters(at.type(), at.index());
+        int slot = roots.size();
+        for (Type each : Type.getArgumentTypes(at.guarded().descriptor())) {
+            if (parts.isEntity(each)) {
+                roots.put(slot, ".the given " + NestTraversal.simpleName(each.getInternalName()));
+            }
+            slot += each.getSize();
+        }
+        visit(new Visit(ReachedCalls.use(at.type(), at.guarded()), roots, Runner.CALLER));
         if (!awaited.isEmpty()) {
             problems.error(
                     at,

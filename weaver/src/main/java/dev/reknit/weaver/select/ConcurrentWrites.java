@@ -37,10 +37,6 @@ final class ConcurrentWrites {
     private static final Pattern CONCURRENT = Pattern.compile("java/util/(Collections\\.synchronized|concurrent/"
             + "(atomic/|locks/|Concurrent|Semaphore|\\w*(Queue|Deque)))");
 
-    private static final Pattern AWAITING = Pattern.compile("java/util/concurrent/locks/Condition\\.await\\w*");
-    private static final Pattern WAITING = Pattern.compile(AWAITING + "|java/lang/Object\\.wait");
-    private static final Pattern SIGNALLING = Pattern.compile("java/util/concurrent/locks/Condition\\.signal(All)?");
-
     private static final String COPY_ON_WRITE = "java/util/concurrent/CopyOnWrite";
 
     /** Limits the search in large object graphs. */
@@ -53,6 +49,7 @@ final class ConcurrentWrites {
     private final ClassModel type;
     private final ClassIndex index;
     private final StateWrites writes;
+    private final LockedWaits waits;
     private final Map<Use, Map<String, Boolean>> writtenByMethod = new HashMap<>();
 
     private final Map<MethodPlan, List<Handoff>> tasks = new IdentityHashMap<>();
@@ -68,6 +65,7 @@ final class ConcurrentWrites {
         this.type = plan.type();
         this.index = index;
         this.writes = writes;
+        this.waits = new LockedWaits(type, writes, this::isPlain);
     }
 
     /** Returns the functions that a state method passes to the threads of the JDK. */
@@ -91,7 +89,7 @@ final class ConcurrentWrites {
         if (plan.durable() == null && isForThreads(type)) {
             checkPlainWriters(method.method(), annotationUse, problems);
         }
-        checkWaits(method.method(), annotationUse, problems);
+        waits.check(method.method(), annotationUse, problems);
         checkSharedObjects(method, annotationUse, problems);
     }
 
@@ -159,11 +157,11 @@ final class ConcurrentWrites {
             return;
         }
         // A waiting method would keep the object's lock if it were annotated.
-        boolean waits = calls(method, WAITING)
-                || type.methods().stream().anyMatch(each -> writers.contains(each.display()) && calls(each, WAITING));
-        String remedy = waits
-                ? "declare all these methods synchronized, with wait() and notifyAll()"
-                : "move those writes into a short method with @Checkpointed";
+        String remedy = type.methods().stream()
+                .filter(each -> each.equals(method) || writers.contains(each.display()))
+                .flatMap(each -> waits.remedyFor(each).stream())
+                .findFirst()
+                .orElse("move those writes into a short method with @Checkpointed");
         problems.error(
                 annotationUse,
                 "writes " + String.join(", ", fields) + ", which another thread can change by "
@@ -210,39 +208,6 @@ final class ConcurrentWrites {
         }
         plainWriters = found;
         return found;
-    }
-
-    /** Rejects a method that waits on a condition with the object's lock, which all methods that signal need too. */
-    private void checkWaits(MethodModel method, AnnotationUse annotationUse, Problems problems) {
-        if (calls(method, AWAITING)) {
-            List<MethodModel> signalling = type.methods().stream()
-                    .filter(each -> !each.has(Opcodes.ACC_PRIVATE) && calls(each, SIGNALLING))
-                    .toList();
-            if (!signalling.isEmpty() && signalling.stream().noneMatch(each -> isPlain(use(each)))) {
-                problems.error(
-                        annotationUse,
-                        "awaits a Condition with the lock of its object, which the methods that signal need too, so it"
-                                + " is never woken; declare all these methods synchronized, use wait() and"
-                                + " notifyAll(), and remove the annotation from this one");
-            }
-        }
-    }
-
-    /** Returns whether a method makes one of some calls, itself or in the plain methods of its class. */
-    private boolean calls(MethodModel method, Pattern callees) {
-        return calls(use(method), callees, new HashSet<>());
-    }
-
-    private boolean calls(Use method, Pattern callees, Set<Use> searched) {
-        return searched.add(method)
-                && writes.bodyOf(method).stream()
-                        .map(each -> each.use)
-                        .anyMatch(each -> callees.matcher(each.owner() + '.' + each.name())
-                                        .matches()
-                                || (each.owner().equals(type.name())
-                                        && !each.isField()
-                                        && isPlain(each)
-                                        && calls(each, callees, searched)));
     }
 
     /** Returns whether a method is synchronized, or makes only harmless calls once it has released its monitor. */
@@ -405,12 +370,23 @@ final class ConcurrentWrites {
                                 (each.access() & Opcodes.ACC_VOLATILE) != 0 && !each.isGenerated() && !each.isStatic())
                 || of.methods().stream().anyMatch(each -> each.has(Opcodes.ACC_SYNCHRONIZED))
                 || writes.accessesIn(of).values().stream()
-                        .flatMap(List::stream)
-                        .anyMatch(each -> each.monitor != null
-                                || (!hasVariables && each.use.owner().startsWith(COPY_ON_WRITE))
-                                || CONCURRENT
-                                        .matcher(each.use.owner() + '.' + each.use.name())
-                                        .lookingAt());
+                        .anyMatch(body -> body.stream()
+                                .anyMatch(each -> each.monitor != null
+                                        || (isForThreads(each.use, hasVariables) && isOnField(each, body))));
+    }
+
+    private static boolean isForThreads(Use use, boolean hasVariables) {
+        return (!hasVariables && use.owner().startsWith(COPY_ON_WRITE))
+                || CONCURRENT.matcher(use.owner() + '.' + use.name()).lookingAt();
+    }
+
+    /** Returns false for the use of an object that only a parameter or a local variable can hold. */
+    private static boolean isOnField(Access access, List<Access> body) {
+        return access.source != null || body.stream().anyMatch(each -> each.isWrite() && isReference(each.use));
+    }
+
+    private static boolean isReference(Use field) {
+        return field.descriptor().length() > 1;
     }
 
     private boolean isDurable(ClassModel of) {

@@ -1,5 +1,8 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.check.state.StateWrites;
+import dev.reknit.weaver.check.state.PartParameters;
 import dev.reknit.weaver.model.ClassModel;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +23,7 @@ final class BarrierScan extends ClassVisitor {
     private final BiPredicate<String, String> checkpointed;
     private final Map<String, Found> methods = new HashMap<>();
 
-    /** Null if the class has no checkpointed method. */
+    /** Null unless the class has a checkpointed method, or is a local class of one that has. */
     final @Nullable PartParameters parts;
 
     boolean takesLocks;
@@ -58,7 +61,20 @@ final class BarrierScan extends ClassVisitor {
         this.checkpointed = checkpointed;
         this.parts = type.methods().stream().anyMatch(each -> checkpointed.test(each.name(), each.descriptor()))
                 ? new PartParameters(type, open.index())
-                : null;
+                : ofEnclosingClass(type, open.index());
+    }
+
+    /** The code of a local or anonymous class receives entities for its enclosing class, as a lambda does. */
+    private static @Nullable PartParameters ofEnclosingClass(ClassModel type, ClassIndex index) {
+        int end = type.name().lastIndexOf('$'); // See section 13.1 of the language specification.
+        ClassModel enclosing =
+                type.local() && end > 0 ? index.find(type.name().substring(0, end)).orElse(null) : null;
+        if (enclosing == null) {
+            return null;
+        }
+        return enclosing.methods().stream().anyMatch(StateWrites::isAnnotated)
+                ? new PartParameters(enclosing, index)
+                : ofEnclosingClass(enclosing, index);
     }
 
     /** Returns the findings for a method, or null if the method needs no barriers. */

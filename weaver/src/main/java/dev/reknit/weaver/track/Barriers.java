@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.state.PartParameters;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.StackEffects;
@@ -135,7 +136,7 @@ final class Barriers extends Operands {
                 emit.reportParameter(local);
                 reportRoot(each, local);
             } else if (body.checkpointed() && parts != null && parts.isEntityArray(each)) {
-                emit.reportEntity(local, openFields.type().name());
+                emit.reportEntity(local, parts.holder());
             }
             local += each.getSize();
         }
@@ -146,7 +147,7 @@ final class Barriers extends Operands {
             return;
         } else if (!body.checkpointed()) {
             if (parts.isEntity(parameter)) { // As in find(id).ifPresent(...).
-                emit.reportEntity(local, openFields.type().name());
+                emit.reportEntity(local, parts.holder());
             }
             return;
         }
@@ -164,7 +165,7 @@ final class Barriers extends Operands {
     /** Reports the result on top of the stack if it may be an entity. */
     private void reportResult(Type result) {
         if (parts != null && !body.isConstructor() && (parts.isEntity(result) || parts.isEntityArray(result))) {
-            emit.afterEntity(openFields.type().name());
+            emit.afterEntity(parts.holder());
         }
     }
 

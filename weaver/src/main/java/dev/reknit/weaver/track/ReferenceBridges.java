@@ -1,5 +1,8 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.model.Marks;
+import java.util.Objects;
+import dev.reknit.weaver.check.state.PartParameters;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -106,11 +109,12 @@ final class ReferenceBridges {
 
     /** Returns whether a reference, which a factory of the given descriptor creates, has an entity as a parameter. */
     private boolean receivesEntity(Handle target, String factory) {
+        // The body of a lambda reports its own parameters. Reknit's own methods are not in the model.
         boolean isLambda = target.getOwner().equals(type.name())
-                && type.method(target.getName(), target.getDesc())
-                        .filter(each -> !each.has(Opcodes.ACC_SYNTHETIC))
-                        .isEmpty()
-                && target.getName().contains("$");
+                && (target.getName().startsWith(Marks.PREFIX)
+                        || type.method(target.getName(), target.getDesc())
+                                .filter(each -> each.has(Opcodes.ACC_SYNTHETIC))
+                                .isPresent());
         return parts != null
                 && !isLambda
                 && target.getTag() != Opcodes.H_INVOKESPECIAL
@@ -253,7 +257,7 @@ final class ReferenceBridges {
             }
             if (i >= bridge.captured() && !bridge.registersView() && isEntity(operands[i])) {
                 code.visitInsn(Opcodes.DUP);
-                code.visitLdcInsn(Type.getObjectType(type.name()));
+                code.visitLdcInsn(Type.getObjectType(Objects.requireNonNull(parts).holder()));
                 code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.ROOTS, "received", RECEIVED, false);
             }
             slots += parameters[i].getSize();

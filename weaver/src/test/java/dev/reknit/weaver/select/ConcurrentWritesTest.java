@@ -1,5 +1,9 @@
 package dev.reknit.weaver.select;
 
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.Condition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Atomic;
@@ -370,7 +374,7 @@ class ConcurrentWritesTest {
 
     @Test
     void awaitedTask_isRefusedIfItWritesAnElementOfTheState() {
-        assertThat(refused(Catalog.class)).containsExactly("byLambda", "byReference", "byLoop");
+        assertThat(refused(Catalog.class)).containsExactly("byLambda", "byReference", "byLoop", "byArgument", "inSwitch");
     }
 
     static class Item {
@@ -402,11 +406,108 @@ class ConcurrentWritesTest {
         }
 
         @Checkpointed
+        void byArgument(long serial, Item given) {
+            CompletableFuture.runAsync(given::rename).join();
+        }
+
+        @Checkpointed
+        void inSwitch(Thread.State state) {
+            switch (state) {
+                case NEW -> items.parallelStream().forEach(each -> each.name += "!");
+                default -> items.stream().forEach(Item::rename);
+            }
+        }
+
+        @Checkpointed
         void ownObjects() {
             items.addAll(items.parallelStream()
                     .map(_ -> new Item())
                     .peek(Item::rename)
                     .toList());
+        }
+    }
+
+    @Test
+    void wait_isRefusedIfOnlyTheStateMethodsOfItsObjectCanEndIt() {
+        assertThat(refused(Waiting.class)).containsExactly("forQueue", "forPart");
+    }
+
+    static class Slots {
+        final ReentrantLock lock = new ReentrantLock();
+        final Condition freed = lock.newCondition();
+
+        void take() {
+            freed.awaitUninterruptibly();
+        }
+
+        void give() {
+            freed.signal();
+        }
+    }
+
+    static class Waiting {
+        @Ephemeral
+        final BlockingQueue<String> jobs = new LinkedBlockingQueue<>();
+
+        @Ephemeral
+        final BlockingQueue<String> filledPlainly = new LinkedBlockingQueue<>();
+
+        @Ephemeral
+        final Slots slots = new Slots();
+
+        @Ephemeral
+        final Semaphore permits = new Semaphore(1);
+
+        @Checkpointed
+        String forQueue() throws InterruptedException {
+            return jobs.take();
+        }
+
+        @Checkpointed
+        void forPart() {
+            slots.take();
+        }
+
+        @Checkpointed
+        String forPlainMethod() throws InterruptedException {
+            return filledPlainly.take();
+        }
+
+        @Checkpointed
+        void forOwnSection() {
+            permits.acquireUninterruptibly();
+            permits.release();
+        }
+
+        @Checkpointed
+        void provide() {
+            jobs.add("job");
+            slots.give();
+            permits.release();
+        }
+
+        void providePlainly() {
+            filledPlainly.add("job");
+        }
+    }
+
+    @Test
+    void concurrentObjectInALocalVariable_showsNoThreads() {
+        assertThat(refused(LocalMap.class)).isEmpty();
+    }
+
+    static class LocalMap {
+        int total;
+
+        void add() {
+            total++;
+        }
+
+        @Checkpointed
+        void count(AtomicLong calls) {
+            ConcurrentLinkedQueue<Long> seen = new ConcurrentLinkedQueue<>();
+            seen.add(calls.get());
+            total += seen.size();
         }
     }
 }

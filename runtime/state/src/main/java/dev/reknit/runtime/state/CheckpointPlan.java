@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A result that {@code @Retry(on = ...)} or {@code @Redundant(accept = ...)} rejects also causes a rollback, so that
  * the next attempt starts from the same state as the first. A result that {@code @Classify} counts as failed is rolled
- * back if the method has one of those two annotations or {@code @Fallback}, or if the state annotation sets {@code rollBackFailedResult}.
+ * back if the method has one of those two annotations or {@code @Fallback}, or if the state annotation sets
+ * {@code rollBackFailedResult}.
  *
  * @param rollsBackOn the failures that cause a rollback
  * @param rejects the results that cause a rollback

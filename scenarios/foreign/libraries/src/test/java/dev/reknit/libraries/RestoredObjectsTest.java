@@ -57,6 +57,7 @@ class RestoredObjectsTest {
             }
             @Checkpointed void debit() { repository.find().debit(); index.get(1).debit(); Check.fail(); }
             @Checkpointed void byReference() { repository.all().forEach(Account::debit); Check.fail(); }
+            @Checkpointed void byAnonymousClass() { new Runnable() { public void run() { repository.find().debit(); } }.run(); Check.fail(); }
             @Checkpointed void byArray(Account... given) { given[0].debit(); repository.array()[0].debit(); Check.fail(); }
             @Checkpointed void describe(StringBuilder text) { text.append("tried"); Check.fail(); }
             @Checkpointed void copy() {
@@ -76,6 +77,7 @@ class RestoredObjectsTest {
                 Check.print("entities", it::debit, () -> it.repository.find().debits() + " " + it.accounts.get(1).debits());
                 Account given = new Account();
                 Check.print("reference", it::byReference, () -> it.repository.find().debits());
+                Check.print("anonymous", it::byAnonymousClass, () -> it.repository.find().debits());
                 Check.print("arrays", () -> it.byArray(given), () -> it.repository.find().debits() + " " + given.debits());
                 Check.print("text", () -> it.describe(text), () -> text);
                 Check.print("segment", it::copy, () -> Arrays.toString(it.bytes));
@@ -153,6 +155,13 @@ class RestoredObjectsTest {
                 @Checkpointed [[|synchronized]] void put() { letters++; wake(); }
                 private void wake() { [[lock.lock(); filled.signal(); lock.unlock();|notifyAll();]] }
             }
+            static class Consumer {
+                [[|@Ephemeral]] private final BlockingQueue<String> jobs = new LinkedBlockingQueue<>();
+                private int done;
+                void submit(String job) { jobs.add(job); }
+                [[@Checkpointed|]] void work() throws Exception { finish(jobs.take()); }
+                @Checkpointed void finish(String job) { done++; }
+            }
             static class Hashes {
                 [[|@Ephemeral]] private final transient MessageDigest digest;
                 private int sums;
@@ -178,6 +187,9 @@ class RestoredObjectsTest {
                 Thread thread = Thread.ofPlatform().start(consumer);
                 while (thread.isAlive() && thread.getState() != Thread.State.WAITING) Thread.yield();
                 Check.print("mailbox", () -> { mailbox.put(); consumer.get(); }, () -> mailbox.letters);
+                Consumer worker = new Consumer();
+                worker.submit("job");
+                Check.print("queue", worker::work, () -> worker.done);
                 Hashes hashes = new Hashes();
                 Check.print("digest", hashes::sum, () -> hashes.sums);
             }
@@ -216,7 +228,21 @@ class RestoredObjectsTest {
                 argument.use();
                 Check.fail();
             }
+            static class Scheduled {
+                private final AtomicInteger ticks = new AtomicInteger();
+                private int starts;
+                @Checkpointed void tick() { ticks.incrementAndGet(); }
+                @Checkpointed void byTimer(ScheduledExecutorService timer) { starts++; timer.schedule(this::tick, 0, TimeUnit.SECONDS); }
+                @Checkpointed void afterWait(ExecutorService pool) throws Exception {
+                    starts += pool.submit(() -> 1).get();
+                    pool.execute(this::tick);
+                }
+            }
             public static void main(String[] arguments) throws Exception {
+                Scheduled scheduled = new Scheduled();
+                Check.print("background", () -> {
+                    try (var timer = Executors.newScheduledThreadPool(1)) { scheduled.byTimer(timer); scheduled.afterWait(timer); }
+                }, () -> scheduled.starts + " " + scheduled.ticks);
                 Accepted it = new Accepted();
                 Part part = new Part();
                 Check.print("parallel", () -> it.compute(part), () -> it.squares + " " + it.tasks + " " + it.own.uses + part.uses);
@@ -276,7 +302,8 @@ class RestoredObjectsTest {
                         "table: declined 1100",
                         "entities: declined 0 0",
                         "reference: declined 0",
-                        "arrays: declined 0 0",
+                        "anonymous: declined 0",
+"arrays: declined 0 0",
                         "text: declined tried",
                         "segment: declined [0, 0]",
                         "sublist: declined [1, 2]");
@@ -298,7 +325,8 @@ class RestoredObjectsTest {
                         "cart: refused 0",
                         "events: refused [first]",
                         "mailbox: refused 1",
-                        "digest: refused 0");
+                        "queue: refused 0",
+"digest: refused 0");
     }
 
     @ParameterizedTest
@@ -318,7 +346,8 @@ class RestoredObjectsTest {
                         "cart: declined 0",
                         "events: declined [first]",
                         "mailbox: returned 0",
-                        "digest: declined 0");
+                        "queue: returned 1",
+"digest: declined 0");
     }
 
     @ParameterizedTest
@@ -328,7 +357,7 @@ class RestoredObjectsTest {
 
         assertThat(project.problems()).noneMatch(each -> each.startsWith("ERROR"));
         assertThat(project.run("com.acme.Accepted"))
-                .containsExactly("parallel: declined [] 100 00", "monitor: declined 1");
+                .containsExactly("background: returned 2 2", "parallel: declined [] 100 00", "monitor: declined 1");
     }
 
     @ParameterizedTest

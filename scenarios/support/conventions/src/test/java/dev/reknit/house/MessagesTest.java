@@ -38,8 +38,11 @@ class MessagesTest {
             "@…, … not possible by AspectJ: ",
             "there is no method ",
             "the state of ….",
-            "declare all these methods synchronized, with wait() and notifyAll()…move those writes into a short"
-                    + " method with @Checkpointed",
+            "declare all these methods synchronized, and let one without a state annotation wait(), until the others"
+                    + " call notifyAll()",
+            "mark … @Ephemeral, and wait in a method without a state annotation, which passes the result to an"
+                    + " annotated one",
+            "move those writes into a short method with @Checkpointed",
             ": there is no class ",
             "binary names of classes that … sees, such as com.acme.Foo$Inner…: there is no such class",
             ".… was not called, since its changes would not be saved: ",

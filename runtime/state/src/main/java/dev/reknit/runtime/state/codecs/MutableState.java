@@ -28,6 +28,10 @@ public final class MutableState {
     private static final List<String> IMMUTABLE_COLLECTIONS = List.of(
             "java.util.ImmutableCollections$", "java.util.Collections$Empty", "java.util.Collections$Singleton");
 
+    /** Only Guava itself can extend these classes. */
+    private static final List<String> IMMUTABLE_BASES =
+            List.of("com.google.common.collect.ImmutableMap", "com.google.common.collect.ImmutableCollection");
+
     /** The state fields of a class that may lead to a mutable object; empty if they cannot be listed. */
     private static final ClassValue<Optional<List<Field>>> FIELDS = new ClassValue<>() {
         @Override
@@ -66,6 +70,17 @@ public final class MutableState {
         return false;
     }
 
+    /** Returns whether the objects of a class are collections or maps that keep their elements for ever. */
+    public static boolean isImmutableCollection(Class<?> type) {
+        for (String each : IMMUTABLE_COLLECTIONS) {
+            if (type.getName().startsWith(each)) {
+                return true;
+            }
+        }
+        Class<?> parent = type.getSuperclass();
+        return IMMUTABLE_BASES.contains(type.getName()) || (parent != null && isImmutableCollection(parent));
+    }
+
     /** Returns whether a final field that may lead to a mutable object is null, as during a construction. */
     public static boolean hasNullField(Object object) {
         List<@Nullable Object> contents = contentsIfImmutable(object);
@@ -82,19 +97,17 @@ public final class MutableState {
         if (object instanceof Enum<?> || ThreadSafety.isMeter(type)) {
             return contents;
         }
-        TypeRules.Rule rule = TypeRules.find(type);
-        if (rule == null) {
-            return valuesOfFinalFields(object);
-        }
         if (object instanceof Optional<?> optional) {
             contents.add(optional.orElse(null));
-        } else if (IMMUTABLE_COLLECTIONS.stream().noneMatch(type.getName()::startsWith)) {
-            return rule.kind() == CapturableTypes.Kind.SHARED || type == Object.class ? contents : null;
-        } else if (object instanceof Map<?, ?> map) {
+        } else if (object instanceof Map<?, ?> map && isImmutableCollection(type)) {
             contents.addAll(map.keySet());
             contents.addAll(map.values());
-        } else if (object instanceof Collection<?> collection) {
+        } else if (object instanceof Collection<?> collection && isImmutableCollection(type)) {
             contents.addAll(collection);
+        } else if (TypeRules.find(type) instanceof TypeRules.Rule rule) {
+            return rule.kind() == CapturableTypes.Kind.SHARED || type == Object.class ? contents : null;
+        } else {
+            return valuesOfFinalFields(object);
         }
         return contents;
     }

@@ -1,9 +1,6 @@
-package dev.reknit.weaver.track;
+package dev.reknit.weaver.check.state;
 
 import dev.reknit.runtime.state.CapturableTypes;
-import dev.reknit.weaver.check.state.State;
-import dev.reknit.weaver.check.state.StateTypes;
-import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -17,7 +14,7 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the parameters and results by which the methods of a class may receive an object of its state. */
-final class PartParameters {
+public final class PartParameters {
     private final ClassModel type;
     private final ClassIndex index;
 
@@ -26,9 +23,14 @@ final class PartParameters {
 
     private final Map<String, Boolean> entities = new HashMap<>();
 
-    PartParameters(ClassModel type, ClassIndex index) {
+    public PartParameters(ClassModel type, ClassIndex index) {
         this.type = type;
         this.index = index;
+    }
+
+    /** Returns the class that has the state. */
+    public String holder() {
+        return type.name();
     }
 
     /**
@@ -36,7 +38,7 @@ final class PartParameters {
      * one in a transient field, must match exactly. Its collections never do, since most are the input of the call, and
      * may be large.
      */
-    boolean includes(Type parameter) {
+    public boolean includes(Type parameter) {
         String name = parameter.getInternalName();
         if (!RawClassFile.isPlatform(name)) {
             return declared().anyMatch(each -> is(name, each) || is(each, name))
@@ -49,7 +51,7 @@ final class PartParameters {
     }
 
     /** Returns whether a type is that of an entity: the state declares it, or it has checkpointed methods of its own. */
-    boolean isEntity(Type received) {
+    public boolean isEntity(Type received) {
         if (received.getSort() != Type.OBJECT || RawClassFile.isPlatform(received.getInternalName())) {
             return false;
         }
@@ -62,12 +64,12 @@ final class PartParameters {
                                 .anyMatch(StateWrites::isAnnotated));
     }
 
-    boolean isEntityArray(Type received) {
+    public boolean isEntityArray(Type received) {
         return received.getSort() == Type.ARRAY && isEntity(received.getElementType());
     }
 
     /** Returns whether a method declares {@code arguments = false}. */
-    boolean keepsArguments(String name, String descriptor) {
+    public boolean keepsArguments(String name, String descriptor) {
         return type.method(name.substring(name.lastIndexOf('$') + 1), descriptor).stream()
                 .flatMap(each -> each.annotations().stream())
                 .anyMatch(each -> Boolean.FALSE.equals(each.values().get("arguments")));
