@@ -78,6 +78,15 @@ public final class DataSources {
         dataSource.source().setPrimary(isPrimary);
     }
 
+    /**
+     * Adds a task that lets a lazy proxy begin its transactions, before a call looks for one.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void beforeJoining(AtomicDataSource dataSource, Runnable task) {
+        dataSource.source().beforeJoining.add(task);
+    }
+
     /** Returns the atomic data source that a data source is or stands for; null if there is none. */
     synchronized @Nullable AtomicDataSource wrapperOf(DataSource dataSource) {
         return dataSource instanceof AtomicDataSource itself ? itself : aliases.get(dataSource);

@@ -13,6 +13,7 @@ import dev.reknit.Journaled;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.AtomicDataSource;
+import io.r2dbc.h2.H2ConnectionFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +42,12 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.r2dbc.connection.R2dbcTransactionManager;
+import org.springframework.transaction.reactive.TransactionalOperator;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
 
 /** Rows and objects commit and roll back together, although the application sets no property for that. */
 @Tag("integration")
@@ -358,5 +362,29 @@ class JoiningByDefaultTest {
 
     private static CompletableFuture<Void> onThread(Runnable task) {
         return CompletableFuture.runAsync(task, each -> new Thread(each).start());
+    }
+
+    @Test
+    void reactiveTransactions_failTheStart_unlessTheStoreCommitsByItself() {
+        ApplicationContextRunner reactive = application()
+                .withBean(
+                        R2dbcTransactionManager.class,
+                        () -> new R2dbcTransactionManager(H2ConnectionFactory.inMemory("reactive")));
+
+        reactive.run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll("ReactiveTransactionManager", SETTING));
+        reactive.withPropertyValues("reknit.stores.default.join-transactions=off")
+                .run(context -> {
+                    Visits visits = context.getBean(Visits.class);
+                    TransactionalOperator transaction =
+                            TransactionalOperator.create(context.getBean(R2dbcTransactionManager.class));
+                    assertThat(transaction
+                                    .transactional(Mono.just(1))
+                                    .map(_ -> visits.visit())
+                                    .block())
+                            .isOne();
+                });
     }
 }

@@ -1,7 +1,5 @@
 package dev.reknit.weaver.select;
 
-import net.bytebuddy.jar.asm.Type;
-import dev.reknit.weaver.check.state.PartParameters;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Handoffs.Handoff;
 import dev.reknit.weaver.check.MemberAccesses.Access;
@@ -10,6 +8,7 @@ import dev.reknit.weaver.check.OtherThreads;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.state.AtomicCheck;
 import dev.reknit.weaver.check.state.JournaledCheck;
+import dev.reknit.weaver.check.state.PartParameters;
 import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.Application;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**

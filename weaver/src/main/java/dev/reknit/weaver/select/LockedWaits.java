@@ -1,20 +1,20 @@
 package dev.reknit.weaver.select;
 
-import java.util.function.Predicate;
+import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.MemberAccesses.Access;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.state.StateWrites;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.MethodModel;
 import java.util.HashSet;
-import java.util.regex.Pattern;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.List;
-import java.util.LinkedHashSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
-import dev.reknit.weaver.model.MethodModel;
-import dev.reknit.weaver.model.CodeUses.Use;
-import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.check.state.StateWrites;
-import dev.reknit.weaver.check.Problems;
-import dev.reknit.weaver.check.MemberAccesses.Access;
-import dev.reknit.weaver.check.AnnotationUse;
 
 /**
  * Rejects a state method that waits, with the lock of its object, for something that only the other state methods of
@@ -28,8 +28,8 @@ record LockedWaits(ClassModel type, StateWrites writes, Predicate<Use> isPlain) 
     private static final Pattern WAITS = Pattern.compile("java/util/concurrent/locks/Condition\\.await\\w*|" + BLOCKING
             + "take\\w*|java/util/concurrent/Semaphore\\.acquire\\w*");
 
-    private static final Pattern WAKES = Pattern.compile("java/util/concurrent/locks/Condition\\.signal(All)?|" + BLOCKING
-            + "(add|offer|put|push)\\w*|java/util/concurrent/Semaphore\\.release");
+    private static final Pattern WAKES = Pattern.compile("java/util/concurrent/locks/Condition\\.signal(All)?|"
+            + BLOCKING + "(add|offer|put|push)\\w*|java/util/concurrent/Semaphore\\.release");
 
     private static final Pattern WAITS_FOR_MONITOR = Pattern.compile("java/lang/Object\\.wait");
 
@@ -41,7 +41,8 @@ record LockedWaits(ClassModel type, StateWrites writes, Predicate<Use> isPlain) 
         for (Use field : fields(use(method), WAITS)) {
             List<MethodModel> waking = type.methods().stream()
                     .filter(each -> !each.isInitializer() && !each.hasAny(Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC))
-                    .filter(each -> !each.equals(method) && fields(use(each), WAKES).contains(field))
+                    .filter(each ->
+                            !each.equals(method) && fields(use(each), WAKES).contains(field))
                     .toList();
             // A method that also releases a semaphore only limits its own section.
             boolean isPermit = own.contains(field) && field.descriptor().endsWith("/Semaphore;");

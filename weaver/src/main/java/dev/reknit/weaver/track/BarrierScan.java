@@ -1,8 +1,8 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.model.ClassIndex;
-import dev.reknit.weaver.check.state.StateWrites;
 import dev.reknit.weaver.check.state.PartParameters;
+import dev.reknit.weaver.check.state.StateWrites;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,8 +67,9 @@ final class BarrierScan extends ClassVisitor {
     /** The code of a local or anonymous class receives entities for its enclosing class, as a lambda does. */
     private static @Nullable PartParameters ofEnclosingClass(ClassModel type, ClassIndex index) {
         int end = type.name().lastIndexOf('$'); // See section 13.1 of the language specification.
-        ClassModel enclosing =
-                type.local() && end > 0 ? index.find(type.name().substring(0, end)).orElse(null) : null;
+        ClassModel enclosing = type.local() && end > 0
+                ? index.find(type.name().substring(0, end)).orElse(null)
+                : null;
         if (enclosing == null) {
             return null;
         }

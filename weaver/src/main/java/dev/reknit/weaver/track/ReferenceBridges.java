@@ -1,12 +1,11 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.model.Marks;
-import java.util.Objects;
 import dev.reknit.weaver.check.state.PartParameters;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import java.lang.invoke.LambdaMetafactory;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.Label;
@@ -257,7 +257,8 @@ final class ReferenceBridges {
             }
             if (i >= bridge.captured() && !bridge.registersView() && isEntity(operands[i])) {
                 code.visitInsn(Opcodes.DUP);
-                code.visitLdcInsn(Type.getObjectType(Objects.requireNonNull(parts).holder()));
+                code.visitLdcInsn(
+                        Type.getObjectType(Objects.requireNonNull(parts).holder()));
                 code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.ROOTS, "received", RECEIVED, false);
             }
             slots += parameters[i].getSize();

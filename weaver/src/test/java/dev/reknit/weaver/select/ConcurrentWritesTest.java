@@ -1,9 +1,5 @@
 package dev.reknit.weaver.select;
 
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.Condition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Atomic;
@@ -23,9 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
@@ -374,7 +374,8 @@ class ConcurrentWritesTest {
 
     @Test
     void awaitedTask_isRefusedIfItWritesAnElementOfTheState() {
-        assertThat(refused(Catalog.class)).containsExactly("byLambda", "byReference", "byLoop", "byArgument", "inSwitch");
+        assertThat(refused(Catalog.class))
+                .containsExactly("byLambda", "byReference", "byLoop", "byArgument", "inSwitch");
     }
 
     static class Item {

@@ -72,6 +72,9 @@ public final class TransactionSource implements TransactionFailures.Source {
     /** Connections on which a thread has begun a transaction by itself, the latest first. */
     private final ThreadLocal<Deque<JoinedConnection>> begun = ThreadLocal.withInitial(ArrayDeque::new);
 
+    /** The tasks that let lazy proxies begin their transactions. */
+    public final List<Runnable> beforeJoining = new CopyOnWriteArrayList<>();
+
     /** Whether connections come with auto-commit off. */
     private volatile boolean beginsTransactions;
 
@@ -195,6 +198,7 @@ public final class TransactionSource implements TransactionFailures.Source {
             if (own.isEmpty() && spring != null) {
                 spring.take(facade);
             }
+            beforeJoining.forEach(Runnable::run);
             while (!own.isEmpty() && !own.peek().isInTransaction()) {
                 own.pop(); // Another thread has closed the connection.
             }

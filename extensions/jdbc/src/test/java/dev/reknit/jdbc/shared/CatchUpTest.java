@@ -197,7 +197,7 @@ public class CatchUpTest {
     }
 
     @Test
-    void lazyCache_isReset_andConstructedCollectionsStayAndAreReported() {
+    void lazyCache_isReset_andAnEphemeralCollectionStays() {
         Class<?> type = WovenClasses.load("CachingWallet");
         Wallet here = one.get(type, "ann");
         here.add(1);
@@ -207,12 +207,7 @@ public class CatchUpTest {
         }
 
         assertThat(here.amounts()).containsExactly(1L);
-        assertThat(one.warnings())
-                .map(Object::toString)
-                .hasSize(2)
-                .allMatch(each -> each.contains("SHARED_FIELD_NOT_RESET"))
-                .anyMatch(each -> each.contains("CachingWallet.allAmounts"))
-                .anyMatch(each -> each.contains("CachingWallet.notes"));
+        assertThat(one.warnings()).isEmpty();
     }
 
     @ParameterizedTest

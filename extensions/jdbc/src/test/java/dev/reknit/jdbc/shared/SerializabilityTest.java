@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Multiset;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.reknit.AtomicConflictException;
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.TestDatabase;
@@ -97,11 +96,10 @@ class SerializabilityTest {
 
             one.call(() -> {
                 Runnable decide = () -> here.replace(new Value(1, held.size()));
-                assertThatThrownBy(() -> atomic.execute(decide)).isInstanceOf(AtomicConflictException.class);
-                assertThat(here.notes()).containsExactly("closed");
                 assertThatThrownBy(() -> atomic.execute(decide))
                         .isInstanceOf(RefusedCallException.class)
                         .hasMessageContainingAll("java.util.ArrayList", "inside the atomic method");
+                assertThat(here.notes()).containsExactly("closed");
                 assertThat(here.value()).isEqualTo(first);
                 return true;
             });

@@ -118,17 +118,8 @@ class SharedCachesTest {
         rollBack(indexed, () -> indexed.move(indexed.home(), "Ely"));
 
         assertThat(indexed.office()).isSameAs(office);
-        assertThat(one.warnings()).noneMatch(each -> each.toString().contains("IndexedCustomer.cities"));
 
         other.customer(WovenClasses.load("IndexedCustomer"), "ann").open("Bath");
         assertThat(((IntSupplier) indexed).getAsInt()).isEqualTo(1);
-    }
-
-    @Test
-    void mutableObjectInATransientFieldOfAPart_isNamedOnceAtTheStart() {
-        assertThat(one.warnings()).singleElement().asString().contains("SHARED_FIELD_NOT_RESET", "Ledger.notes");
-        here.book(10);
-        rollBack(here, this::bookAndCache);
-        assertThat(one.warnings()).hasSize(1);
     }
 }

@@ -21,7 +21,6 @@ public class BilledCustomer extends PlainCustomer implements Customer.Billed {
 
     static final class Ledger {
         final List<Long> amounts = new ArrayList<>();
-        final transient StringBuilder notes = new StringBuilder();
         final transient Object lock = new Object();
         transient long total = -1;
         transient Runnable listener;

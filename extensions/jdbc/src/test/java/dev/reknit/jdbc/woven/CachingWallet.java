@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.woven;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.jdbc.Wallet;
@@ -17,8 +18,9 @@ public class CachingWallet implements Wallet {
 
     private int size;
     private transient Map<String, Integer> cache;
-    private transient List<Long> allAmounts = new ArrayList<>();
-    private final transient List<String> notes = new ArrayList<>();
+
+    @Ephemeral
+    private final List<Long> allAmounts = new ArrayList<>();
 
     public CachingWallet(String key) {
         this.key = key;

@@ -49,6 +49,10 @@ public final class AtomicUnit extends HeldLocks {
 
     private final Site site;
     private final AtomicMeters meters;
+
+    /** A class of a shared store whose keys a call has listed; null for none. The unit must then change nothing. */
+    public @Nullable String sharedListing;
+
     private final BiConsumer<AtomicUnit, UndoLog> enlistStores;
 
     // The commit and its outcome.

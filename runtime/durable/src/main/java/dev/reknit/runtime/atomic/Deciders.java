@@ -1,5 +1,6 @@
 package dev.reknit.runtime.atomic;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.state.CheckpointGate;
@@ -29,6 +30,7 @@ public final class Deciders {
     private static final Set<Source> SHARED = Collections.newSetFromMap(new WeakHashMap<>(2));
 
     private final List<Source> sources = new CopyOnWriteArrayList<>();
+    private volatile @Nullable String unseenTransactions;
 
     /** A data source, which may route to several databases. */
     public interface Source {
@@ -78,6 +80,20 @@ public final class Deciders {
     /** Adds a single database. */
     public void add(Decider decider) {
         add(new Single(decider));
+    }
+
+    /** Sets why no store may join transactions, since some of them cannot be seen; null if all can. */
+    public void refuseJoining(@Nullable String reason) {
+        unseenTransactions = reason;
+    }
+
+    /** Rejects a durable object of a store that joins transactions, if it could miss one. */
+    public void checkJoining(String type, String store) {
+        if (unseenTransactions != null) {
+            throw new RefusedCallException(type + " cannot join " + unseenTransactions + ", so a rollback would keep"
+                    + " its changes. Let its calls commit by themselves, by reknit.store." + store
+                    + ".joinTransactions = off, and make them after the commit");
+        }
     }
 
     /** Adds a data source. */

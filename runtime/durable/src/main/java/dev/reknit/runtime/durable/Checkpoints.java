@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.commit.ReadSet;
 import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.DurableClass;
@@ -15,9 +16,11 @@ import dev.reknit.runtime.durable.registry.KeyedObjects;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
+import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.time.Daemons;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -103,7 +106,7 @@ public final class Checkpoints {
 
     /**
      * As {@link #get(Class, Object)}, but creates nothing. For this method, as for {@link #keys(Class)}, an object
-     * exists once it has been changed for the first time. A transaction also finds the new objects that it has locked.
+     * exists from its first journaled call that returns, or from its first change. A transaction also finds the new objects that it has locked.
      */
     public static <T> Optional<T> find(Class<T> type, Object key) {
         return Optional.ofNullable(type.cast(
@@ -162,7 +165,22 @@ public final class Checkpoints {
         }
         KeyedObjects _ = keyed(type); // Throws if the class has no key.
         DurableClass durable = DurableGate.type(type);
-        return home(durable).keys(durable, after, limit);
+        return listed(durable, home -> home.keys(durable, after, limit));
+    }
+
+    /** Lists keys, and has an atomic call validate them like any other read. */
+    private static <T extends Collection<String>> T listed(DurableClass type, Function<ObjectHome, T> listing) {
+        ObjectHome home = home(type);
+        T keys = listing.apply(home);
+        if (ReadLog.current() != null && !type.isOfRuntime()) {
+            List<String> read = List.copyOf(keys);
+            ReadSet.listed(
+                    type.name(),
+                    home.hasOtherWriters(),
+                    () -> home.mayChangeKeys(type)
+                            || !List.copyOf(listing.apply(home)).equals(read));
+        }
+        return keys;
     }
 
     private static ObjectHome home(DurableClass type) {
@@ -389,7 +407,7 @@ public final class Checkpoints {
             throw new IllegalArgumentException(type.getName()
                     + " has no @Key, so there are no keys to list. Add one, or construct its only object with new");
         }
-        return home(durable).keys(durable);
+        return listed(durable, home -> home.keys(durable));
     }
 
     /**

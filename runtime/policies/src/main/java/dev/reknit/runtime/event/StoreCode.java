@@ -58,11 +58,6 @@ public enum StoreCode implements Condition {
     DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
     DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
     SHARED_EDIT_DISCARDED(ERROR, "part changed without a lock, edit discarded", "object part", "edit it in a call"),
-    SHARED_FIELD_NOT_RESET(
-            WARN,
-            "transient field keeps its contents after a change of another process",
-            "field",
-            "create a cache at its first use, and set it to null at each change; mark any other field @Ephemeral"),
     SHARED_OBJECT_OWNED(
             WARN,
             "object of a shared store constructed with new, other processes cannot use it, and it can change"

@@ -20,12 +20,15 @@ import java.lang.classfile.constantpool.MethodHandleEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.constantpool.Utf8Entry;
 import java.lang.classfile.instruction.ExceptionCatch;
+import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.invoke.MethodHandleInfo;
 import java.lang.reflect.AccessFlag;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -181,5 +184,31 @@ public final class ClassCode {
         } catch (IllegalArgumentException malformed) {
             throw new IOException("malformed class file of " + type.getName(), malformed);
         }
+    }
+
+    /** Returns the names of the fields that some methods use, also by other methods and lambdas of their class. */
+    public static Set<String> fieldsUsedBy(Class<?> type, Collection<String> methodNames) throws IOException {
+        return read(type, file -> {
+            Set<String> fields = new HashSet<>();
+            List<String> methods = new ArrayList<>(methodNames);
+            for (int i = 0; i < methods.size(); i++) {
+                String name = methods.get(i);
+                for (MethodModel each : file.methods()) {
+                    if (each.methodName().equalsString(name)
+                            && each.findAttribute(Attributes.code()).orElse(null) instanceof CodeAttribute code) {
+                        BitSet all = new BitSet();
+                        all.set(0, code.codeLength());
+                        usesAt(all, code).stream()
+                                .filter(callee -> !methods.contains(callee))
+                                .forEach(methods::add);
+                        code.elementStream()
+                                .filter(FieldInstruction.class::isInstance)
+                                .forEach(use -> fields.add(
+                                        ((FieldInstruction) use).name().stringValue()));
+                    }
+                }
+            }
+            return fields;
+        });
     }
 }

@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.state.codecs.MutableState;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 
 /** Recognizes the large immutable collections that lead to nothing mutable, so that no call walks them again. */

@@ -345,7 +345,7 @@ public abstract class HeldLocks {
         return objects;
     }
 
-    /** Returns false for a service that only refers to values and durable objects. Its calls need not take turns. */
+    /** Returns false for a service that only refers to values, services and durable objects. Its calls need not take turns. */
     private static boolean needsLock(Object receiver) {
         if (!MutableState.mayBeIn(receiver.getClass())) {
             return false;
@@ -353,7 +353,7 @@ public abstract class HeldLocks {
         InstanceLock lock = InstanceLock.of(receiver);
         Boolean hasState = lock.hasMutableState;
         if (hasState == null) {
-            hasState = MutableState.isIn(receiver);
+            hasState = MutableState.isRestoredIn(receiver);
             // A constructor that makes an atomic call may assign further fields.
             lock.hasMutableState = hasState || !MutableState.hasNullField(receiver) ? hasState : null;
         }

@@ -237,6 +237,11 @@ public final class InstanceLock extends ReentrantLock {
         VERSION.lazySet(this, version + 1);
     }
 
+    /** Notes that a part of the object has got another owner, which a reader of that part lacks. Needs no lock. */
+    public void gavePart() {
+        VERSION.incrementAndGet(this);
+    }
+
     /**
      * Waits until no other thread holds the lock, without acquiring it. A thread that is about to take the object's
      * monitor waits here, where a deadlock can still be reported to it.

@@ -77,6 +77,11 @@ public final class PartOwners {
         return all;
     }
 
+    static boolean isRegistered(Object part) {
+        Map<Object, Owners> known = all;
+        return known != null && known.containsKey(part);
+    }
+
     /** Returns the owner that has most recently acquired a part; null if there is none. */
     public static @Nullable StateParts newest(Object part) {
         Map<Object, Owners> known = all;

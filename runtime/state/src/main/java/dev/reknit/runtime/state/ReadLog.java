@@ -4,7 +4,6 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.state.codecs.SynchronizedViews;
 import java.util.BitSet;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.concurrent.ConcurrentHashMap.KeySetView;
 import org.jspecify.annotations.Nullable;
 
@@ -79,18 +78,10 @@ public abstract class ReadLog {
         if (reads == null) {
             return;
         }
-        List<StateParts> owners = PartOwners.unlocked(object);
-        Object root = owners.isEmpty() ? null : owners.get(0).root();
-        if (root != null) {
-            reads.use(object, root);
-        } else if (HeldCollections.hidesSource(object) && PartOwners.newest(object) == null) {
+        if (PartOwners.isRegistered(object)) {
+            reads.use(object);
+        } else if (HeldCollections.hidesSource(object)) {
             reads.useCollectionsIn(object, log);
-        } else if (PartOwners.mayHaveMoved(object)) { // A locked owner may have given the part away.
-            StateParts newest = PartOwners.newest(object);
-            Object receiver = newest == null ? null : newest.root();
-            if (receiver != null && !InstanceLock.of(receiver).isHeldByCurrentThread()) {
-                reads.use(object, receiver);
-            }
         }
     }
 
@@ -137,8 +128,8 @@ public abstract class ReadLog {
      */
     protected abstract void expose(Marked holder, @Nullable Object part);
 
-    /** Called before the call uses an unwoven object that is, or once was, a part of an unlocked durable object. */
-    protected abstract void use(Object part, Object owner);
+    /** Called before the call uses an unwoven object that is, or once was, a part of a durable object. */
+    protected abstract void use(Object part);
 
     /** Returns whether the call has read the object of a lock, and has not locked it since. */
     protected abstract boolean hasRead(InstanceLock lock);

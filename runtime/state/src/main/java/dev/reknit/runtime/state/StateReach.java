@@ -2,10 +2,10 @@ package dev.reknit.runtime.state;
 
 import static dev.reknit.runtime.state.IdentitySets.newSet;
 
-import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.SavedContents;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +78,16 @@ public final class StateReach {
         readsEnd = 0;
         if (!outside.isEmpty()) {
             outside = Set.of();
+        }
+    }
+
+    /** Removes from a set the objects that some roots lead to, or have led to during the outermost call. */
+    public static void removeFormerParts(Set<Object> objects, List<? extends @Nullable Object> roots, UndoLog log) {
+        UndoLog paused = UndoLog.pause();
+        try {
+            StateSearch.withOldValues(objects, log).removeReachable(roots);
+        } finally {
+            UndoLog.resume(paused);
         }
     }
 
@@ -212,21 +222,15 @@ public final class StateReach {
         changed.removeIf(roots::contains);
         newArrays.removeIf(each -> !changed.remove(each));
         if (!changed.isEmpty()) {
-            StateSearch search = new StateSearch(changed);
             for (EntryCursor entry = new EntryCursor(log, 0); entry.next(); ) {
                 Object target = entry.target();
-                if (target instanceof GraphSnapshot snapshot) {
-                    snapshot.contents()
-                            .forEach(each ->
-                                    each.references(Codec.References.to(search.oldValuesOf(each.object())::add)));
-                } else if (target != null) {
-                    search.oldValuesOf(target).addAll(entry.values());
-                    if (entry.position() < scope.start() && isCreatedByACall(target, entry.birth(), scope)) {
-                        roots.add(target); // Only its oldest entry shows its birth.
-                    }
+                if (target != null
+                        && entry.position() < scope.start()
+                        && isCreatedByACall(target, entry.birth(), scope)) {
+                    roots.add(target); // Only its oldest entry shows its birth.
                 }
             }
-            search.removeReachable(roots);
+            StateSearch.withOldValues(changed, log).removeReachable(roots);
         }
         changed.addAll(newArrays);
     }

@@ -2,10 +2,12 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.PartLayout;
 import dev.reknit.runtime.state.codecs.TypeRules;
+import dev.reknit.runtime.state.copy.GraphSnapshot;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -77,12 +79,26 @@ final class StateSearch {
     /** The objects that have not been found so far. */
     private final Set<Object> sought;
 
-    StateSearch(Set<Object> sought) {
+    private StateSearch(Set<Object> sought) {
         this.sought = sought;
     }
 
-    /** Returns the list to which the caller adds the old values of an object. */
-    List<@Nullable Object> oldValuesOf(Object changed) {
+    /** Prepares a search that knows the old values in a log. */
+    static StateSearch withOldValues(Set<Object> sought, UndoLog log) {
+        StateSearch search = new StateSearch(sought);
+        for (EntryCursor entry = new EntryCursor(log, 0); entry.next(); ) {
+            Object target = entry.target();
+            if (target instanceof GraphSnapshot snapshot) {
+                snapshot.contents()
+                        .forEach(each -> each.references(Codec.References.to(search.oldValuesOf(each.object())::add)));
+            } else if (target != null) {
+                search.oldValuesOf(target).addAll(entry.values());
+            }
+        }
+        return search;
+    }
+
+    private List<@Nullable Object> oldValuesOf(Object changed) {
         return oldValues.computeIfAbsent(changed, _ -> new ArrayList<>());
     }
 
@@ -91,7 +107,7 @@ final class StateSearch {
      *
      * @throws IllegalStateException if an object cannot be read
      */
-    void removeReachable(Set<? extends @Nullable Object> roots) {
+    void removeReachable(Collection<? extends @Nullable Object> roots) {
         for (Object each : roots) {
             if (each instanceof Enum && seen.add(each)) { // Any other constant is global, like a static field.
                 pending.add(each);

@@ -393,14 +393,14 @@ final class Touches {
         List<StateParts> owners = PartOwners.unlocked(object);
         Object root = owners.isEmpty() ? null : owners.get(0).root();
         LogScope scope = innermostScope();
+        ReadLog reads = ReadLog.of(log);
+        if (reads != null && (root != null || PartOwners.mayHaveMoved(object))) {
+            reads.use(object); // Usually locks the owners.
+        }
         if (root == null) {
             return false;
         }
         if (!scope.hasCopied(object) && !scope.touches().hasAnyCopy(object)) {
-            ReadLog reads = ReadLog.of(log);
-            if (reads != null) {
-                reads.use(object, root); // Usually locks the owner.
-            }
             UnlockedUse use = new UnlockedUse(owners.get(0), InstanceLock.of(root));
             // The use must outlast the deferred tasks that report its changes. Deferring twice puts its end after them.
             log.afterwards(() -> log.afterwards(use::end));

@@ -3,22 +3,30 @@ package dev.reknit.combined;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
+import dev.reknit.RefusedCallException;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.util.List;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -129,6 +137,46 @@ class SpringJpaTest {
                 sold++;
                 assertThat(List.of(sales.count(), receipts.count())).containsOnly(sold);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ownTransactionWithoutAConnectionYet_isJoinedOrRefused(boolean isLazy, @TempDir Path folder) throws Exception {
+        String[] settings = isLazy
+                ? new String[] {"spring.datasource.connection-fetch=lazy"}
+                : new String[] {
+                    "spring.datasource.hikari.auto-commit=false",
+                    "spring.jpa.properties.hibernate.connection.provider_disables_autocommit=true"
+                };
+        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
+                .bannerMode(Banner.Mode.OFF)
+                .properties("reknit.stores.default.folder=" + folder)
+                .properties(settings)
+                .run()) {
+            Sales sales = context.getBean(Sales.class);
+            Receipts receipts = context.getBean(Receipts.class);
+            EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+            DataSource database = context.getBean(DataSource.class);
+
+            assertThatThrownBy(() -> factory.runInTransaction(entities -> {
+                        sales.sell();
+                        entities.persist(new Receipt());
+                        throw new ArithmeticException();
+                    }))
+                    .isInstanceOf(isLazy ? ArithmeticException.class : RefusedCallException.class);
+            try (Connection connection = database.getConnection()) {
+                connection.setAutoCommit(false);
+                sales.sell();
+                connection.rollback();
+            }
+            assertThat(List.of(sales.count(), receipts.count())).containsOnly(0L);
+
+            sales.sell();
+            receipts.inTransaction(sales::sell, receipts::add);
+            HikariPoolMXBean pool = database.unwrap(HikariDataSource.class).getHikariPoolMXBean();
+            receipts.inTransaction(() -> assertThat(pool.getActiveConnections()).isZero());
+            assertThat(List.of(sales.count(), receipts.count())).containsExactly(2L, 1L);
         }
     }
 }

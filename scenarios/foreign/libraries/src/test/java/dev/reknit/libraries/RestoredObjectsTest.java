@@ -241,7 +241,7 @@ class RestoredObjectsTest {
             public static void main(String[] arguments) throws Exception {
                 Scheduled scheduled = new Scheduled();
                 Check.print("background", () -> {
-                    try (var timer = Executors.newScheduledThreadPool(1)) { scheduled.byTimer(timer); scheduled.afterWait(timer); }
+                    try (var timer = Executors.newScheduledThreadPool(2)) { scheduled.byTimer(timer); scheduled.afterWait(timer); }
                 }, () -> scheduled.starts + " " + scheduled.ticks);
                 Accepted it = new Accepted();
                 Part part = new Part();
@@ -303,7 +303,7 @@ class RestoredObjectsTest {
                         "entities: declined 0 0",
                         "reference: declined 0",
                         "anonymous: declined 0",
-"arrays: declined 0 0",
+                        "arrays: declined 0 0",
                         "text: declined tried",
                         "segment: declined [0, 0]",
                         "sublist: declined [1, 2]");
@@ -326,7 +326,7 @@ class RestoredObjectsTest {
                         "events: refused [first]",
                         "mailbox: refused 1",
                         "queue: refused 0",
-"digest: refused 0");
+                        "digest: refused 0");
     }
 
     @ParameterizedTest
@@ -347,7 +347,7 @@ class RestoredObjectsTest {
                         "events: declined [first]",
                         "mailbox: returned 0",
                         "queue: returned 1",
-"digest: declined 0");
+                        "digest: declined 0");
     }
 
     @ParameterizedTest

@@ -13,18 +13,22 @@ import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Rejects the calls that would outlast a rollback, in an application that has transactions but no data source that
- * {@code AtomicWrapping} wraps. Needs {@code reknit-durable} and {@code spring-tx}.
+ * {@code AtomicWrapping} wraps, or that has reactive transactions. Needs {@code reknit-durable} and {@code spring-tx}.
  */
 public final class UnjoinedTransactions
         implements Deciders.Source, BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
     private final OpenTransactions inTransaction = new OpenTransactions();
     private final boolean canWrap;
     private @Nullable Deciders deciders;
+
+    /** Whether the transactions of a thread have no wrapped data source. */
+    private volatile boolean isUnjoined;
 
     /** @param canWrap whether the application has {@code reknit-jdbc} */
     public UnjoinedTransactions(boolean canWrap) {
@@ -33,9 +37,14 @@ public final class UnjoinedTransactions
 
     @Override
     public void initialize(ListableBeanFactory beans) {
-        if (has(beans, TransactionManager.class) && !(canWrap && has(beans, DataSource.class))) {
+        isUnjoined = has(beans, TransactionManager.class) && !(canWrap && has(beans, DataSource.class));
+        boolean isReactive = has(beans, ReactiveTransactionManager.class);
+        if (isUnjoined || isReactive) {
             deciders = Deciders.of(Environment.current());
             deciders.add(this);
+        }
+        if (isReactive && deciders != null) { // Such a transaction is in a subscriber's context, which no call sees.
+            deciders.refuseJoining("the transactions of a ReactiveTransactionManager");
         }
     }
 
@@ -45,7 +54,9 @@ public final class UnjoinedTransactions
 
     @Override
     public void rejectForeignTransaction(Site method) {
-        if (inTransaction.getAsBoolean() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        if (isUnjoined
+                && inTransaction.getAsBoolean()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw new RefusedCallException(method + " cannot join the surrounding Spring transaction, so a rollback"
                     + " would keep its changes. "
                     + (canWrap
@@ -70,6 +81,7 @@ public final class UnjoinedTransactions
     public void destroy() {
         if (deciders != null) {
             deciders.remove(this);
+            deciders.refuseJoining(null);
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.spring.internal.stores;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.DataSources;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.Deciders;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -32,6 +34,8 @@ public final class AtomicWrapping
     private final ConfigurableListableBeanFactory beans;
     private final @Nullable JtaWrapping jta = HAS_JTA ? new JtaWrapping() : null;
     private final DataSources registry = DataSources.of(Environment.current());
+    private final Deciders deciders = Deciders.of(Environment.current());
+    private final HibernateTransactions hibernate = new HibernateTransactions();
 
     /** The wrapper of each pool, and of each proxy that stands for a wrapper. */
     private final Map<DataSource, AtomicDataSource> wrappers = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -42,6 +46,15 @@ public final class AtomicWrapping
 
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, AtomicWrapping.class.getClassLoader());
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (hibernate.watch(bean, beans.getBeanClassLoader())) {
+            deciders.remove(hibernate); // A further persistence unit has the setting too.
+            deciders.add(hibernate);
+        }
+        return bean;
     }
 
     @Override
@@ -68,7 +81,9 @@ public final class AtomicWrapping
             DataSource inner = wrap(target, isPrimary);
             OuterProxies.setTarget(source, inner);
             wrapper = AtomicDataSource.of(inner);
-            replacement = source;
+            replacement = OuterProxies.isLazy(source)
+                    ? LazyConnections.watch(source, wrapper, registry, beans.getBeanClassLoader())
+                    : source;
         } else {
             wrapper = wrappers.containsKey(source) ? wrappers.get(source) : AtomicDataSource.of(source);
             boolean isWrapped = source instanceof AtomicDataSource || DataSourceProxy.isInstance(source);
@@ -92,6 +107,10 @@ public final class AtomicWrapping
                     : null;
         }
 
+        static boolean isLazy(DataSource source) {
+            return source instanceof LazyConnectionDataSourceProxy && !AopUtils.isAopProxy(source);
+        }
+
         static void setTarget(DataSource proxy, DataSource target) {
             ((DelegatingDataSource) proxy).setTargetDataSource(target);
         }
@@ -101,6 +120,7 @@ public final class AtomicWrapping
     @Override
     public void destroy() {
         wrappers.values().forEach(registry::retire);
+        deciders.remove(hibernate);
     }
 
     /**

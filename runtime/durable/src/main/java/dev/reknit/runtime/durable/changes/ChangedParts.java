@@ -10,7 +10,9 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -245,6 +247,20 @@ public final class ChangedParts implements ChangedObjects {
             size += others.size();
             unhashed = others;
         }
+    }
+
+    /** Enumerates the changes of a known set, each as a part with one of its keys, or with null for the whole part. */
+    void forEach(BiConsumer<Object, @Nullable Object> to) {
+        ChangedParts all = nothing(); // Leaves the small form of this set alone.
+        all.add(this);
+        all.switchToMap();
+        Objects.requireNonNull(all.objects).forEach((part, keys) -> {
+            if (keys == ALL_KEYS) {
+                to.accept(part, null);
+            } else {
+                keys.forEach(token -> to.accept(part, Keys.ofToken(token)));
+            }
+        });
     }
 
     /** Moves the {@link #unhashed} parts into the map. */

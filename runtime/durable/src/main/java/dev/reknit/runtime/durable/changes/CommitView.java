@@ -44,6 +44,15 @@ public interface CommitView {
     /** Returns the given objects that are reachable from the durable object, using a single search. */
     List<Object> having(List<Object> parts);
 
+    /** As {@link #having}, for parts that have probably moved away. Repeated calls need not search a large state. */
+    List<Object> remaining(List<Object> parts);
+
+    /** Releases those of some parts that another object has taken, and that this state no longer has. Any thread. */
+    void mayHaveLost(List<Object> parts);
+
+    /** Returns whether the next record may have a reference to a durable object. */
+    boolean mayReferTo(Object durable);
+
     /**
      * Returns whether a changed object may be a part of this state, either because it has been a part before, or
      * because the state was never saved.

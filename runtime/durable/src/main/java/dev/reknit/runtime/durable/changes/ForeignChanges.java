@@ -93,7 +93,12 @@ public final class ForeignChanges {
         pending.uncommittedEdits = edits;
         pending.uncommittedWrites = callWrites;
         this.patch = new GraphPatch(
-                state.table(), object.types(), Objects.requireNonNull(object.object()), object.lock(), independent);
+                state.table(),
+                object.types(),
+                Objects.requireNonNull(object.object()),
+                object.lock(),
+                independent,
+                each -> DroppedParts.add(each, state.table()));
     }
 
     // ---- applying records in place
@@ -167,6 +172,7 @@ public final class ForeignChanges {
 
     /** Notes a part that a record has changed, so that the change is not mistaken for an unsaved one. */
     private void patched(Object part) {
+        pending.changedByAnother(part);
         noteWritten(part);
         state.watchList().refreshIfArgument(part);
     }

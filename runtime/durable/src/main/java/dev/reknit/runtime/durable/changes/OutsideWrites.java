@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.changes;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -101,6 +102,10 @@ final class OutsideWrites {
             incomplete = false;
         }
         return had;
+    }
+
+    synchronized List<Object> shared() {
+        return List.copyOf(shared);
     }
 
     synchronized Set<Object> takeShared() {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
+import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
@@ -93,6 +94,10 @@ public final class PendingChanges {
      * references to individual parts would keep an abandoned object reachable.
      */
     private ChangedParts changed = ChangedParts.everything();
+
+    /** Receives the changes that leave {@link #changed}; null unless parts move out of a large state. */
+    @Nullable
+    SoftReference<Referrers> referrers;
 
     /** The changes that are in the journal, but not yet in a checkpoint file. */
     private ChangedParts onlyInJournal = ChangedParts.nothing();
@@ -315,6 +320,7 @@ public final class PendingChanges {
     /** Starts from a recovered state. {@code inJournal} is true if the newest checkpoint file has an older state. */
     void recoveredAt(long position, boolean inJournal) {
         baseline.moveTo(position);
+        referrers = null;
         changed = ChangedParts.nothing();
         if (inJournal) {
             onlyInJournal = ChangedParts.everything();
@@ -340,6 +346,7 @@ public final class PendingChanges {
     void committed(List<Object> encoded) {
         onlyInJournal.add(changed);
         onlyInJournal.add(encoded);
+        passToReferrers();
         changed.clear();
         if (!onlyInFile.isEmpty()) {
             // Replaced instead of cleared, because the task that writes the file may hold the same set.
@@ -353,6 +360,7 @@ public final class PendingChanges {
 
     /** Returns the changes since the last file, and starts to collect those for the file after this one. */
     ChangedParts takeForFile() {
+        passToReferrers();
         ChangedParts taken = onlyInJournal.merge(changed);
         onlyInFile = changed;
         onlyInJournal = ChangedParts.nothing();
@@ -383,5 +391,25 @@ public final class PendingChanges {
         onlyInFile = ChangedParts.nothing();
         UNLOGGED.compareAndSet(this, Unlogged.IN_PENDING_FILE, Unlogged.IN_MEMORY);
         markFileStale();
+    }
+
+    /** Returns the index of the state; null if it has none. */
+    @Nullable
+    Referrers referrers() {
+        return referrers == null ? null : referrers.get();
+    }
+
+    private void passToReferrers() {
+        if (referrers != null && referrers() instanceof Referrers index) {
+            index.changed.add(changed);
+            referrers = index.isUsable() ? referrers : null;
+        }
+    }
+
+    /** Notes that a record of another process has changed a part. */
+    void changedByAnother(Object part) {
+        if (referrers != null && referrers() instanceof Referrers index) {
+            index.changed.changed(part);
+        }
     }
 }

@@ -2,9 +2,16 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.ChangeTracker;
+import dev.reknit.runtime.state.UndoLog;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a {@linkplain dev.reknit.runtime.durable part} has moved to another durable object, such as an order
@@ -14,10 +21,66 @@ import java.util.Set;
  * sharer}, which is still notified of writes to the order, because only a search of its state can distinguish a moved
  * part from a shared one. The search is deferred until the part changes, and is made under the sharer's own lock, by
  * its next commit or checkpoint. A part that the search reaches is shared, and both objects save it. Any other part is
- * released, and costs nothing from then on.
+ * released, and costs nothing from then on. A large state from which parts keep moving gets {@link Referrers}, in place of
+ * the searches.
  */
 final class SharedParts {
-    private SharedParts() {}
+    /** A state with fewer parts is searched as quickly as an index is kept. */
+    private static final int MIN_INDEXED = 1_000;
+
+    private final UnsavedState state;
+    private final ObjectTable table;
+    private final PendingChanges pending;
+
+    /** Whether a search has been made since the last index. A single move is not worth one. */
+    private boolean hasSearched;
+
+    SharedParts(UnsavedState state) {
+        this.state = state;
+        this.table = state.table();
+        this.pending = state.pending();
+    }
+
+    /** See {@link CommitView#remaining}. */
+    List<Object> remaining(Object self, List<Object> parts) {
+        Set<Object> gone = unreachable(self, parts);
+        return gone == null
+                ? UndoLog.readPaused(() -> state.having(parts))
+                : parts.stream().filter(each -> !gone.contains(each)).toList();
+    }
+
+    /** As {@link Referrers#unreachable}; also null if the state has no index. */
+    private @Nullable Set<Object> unreachable(Object self, List<Object> parts) {
+        if (table.last() < MIN_INDEXED || !state.reportsAllChanges()) {
+            return null;
+        }
+        ChangedParts running = ChangedParts.nothing();
+        if (UndoLog.current() instanceof UndoLog log) {
+            log.changedSince(0, running);
+        }
+        pending.drainOutsideWrites();
+        running.add(pending.changed());
+        running.add(pending.outsideWrites().shared());
+        Referrers known = pending.referrers();
+        boolean isKept = known != null && known.isUsable();
+        if (!running.isKnown() || (!isKept && !hasSearched)) {
+            hasSearched = true;
+            return null;
+        }
+        List<@Nullable Set<Object>> result = new ArrayList<>(1);
+        boolean _ = state.watchList()
+                .suspend(() -> UndoLog.readPaused(() -> {
+                    Referrers index = isKept ? Objects.requireNonNull(known) : new Referrers(self, table);
+                    pending.referrers = new SoftReference<>(index);
+                    hasSearched = false;
+                    index.changed.add(running);
+                    index.changed.add(parts); // Their writes went to this queue.
+                    result.add(index.isUsable() ? index.unreachable(parts) : null);
+                    index.changed.add(running); // A rollback may restore the old references.
+                    return true;
+                }));
+        return result.getFirst();
+    }
 
     /**
      * Adds the queued parts that the state still has to the changes, and releases the others. The caller holds the
@@ -25,7 +88,7 @@ final class SharedParts {
      *
      * @return whether the search has found parts unreachable, which a rollback may restore
      */
-    static boolean resolve(Object self, ObjectTable table, PendingChanges pending) {
+    boolean resolve(Object self) {
         Set<Object> parts = pending.outsideWrites().takeShared();
         try {
             if (!pending.baseline().isSaved() || !pending.changed().isKnown()) {
@@ -33,15 +96,41 @@ final class SharedParts {
                 parts.forEach(pending::foundShared);
                 return false;
             }
-            List<Object> all = new ArrayList<>(parts);
-            all.stream().filter(each -> !table.isSaved(each)).forEach(parts::remove);
-            // Removes the reachable parts from the set. Unreachable parts count as unsaved afterwards.
-            table.search(self, parts, pending::foundShared);
-            all.stream().filter(each -> !table.isSaved(each)).forEach(table.changeTracker()::release);
-            return !parts.isEmpty();
+            return search(self, parts, pending::foundShared);
         } catch (Throwable failure) {
             pending.replaced(); // The queue was taken, so only saving the whole state is safe.
             throw failure;
+        }
+    }
+
+    /** Releases the parts of a committed move. Returns false if that has to wait for the next commit. */
+    boolean releaseMoved(Object self, List<Object> moved) {
+        if (!pending.baseline().isSaved() || !pending.changed().isKnown()) {
+            return false;
+        }
+        Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
+        parts.addAll(moved);
+        boolean _ = UndoLog.readPaused(() -> search(self, parts, _ -> {}));
+        return true;
+    }
+
+    /** Passes on the parts that the state still has, and releases the others. Returns whether there are others. */
+    private boolean search(Object self, Set<Object> parts, Consumer<Object> reached) {
+        List<Object> all = new ArrayList<>(parts);
+        all.stream().filter(each -> !table.isSaved(each)).forEach(parts::remove);
+        Set<Object> gone = Objects.requireNonNullElse(unreachable(self, all), Set.of());
+        gone.forEach(each -> table.forget(table.number(each))); // They are written again if they return.
+        gone.forEach(parts::remove);
+        // Removes the reachable parts from the set. Unreachable parts count as unsaved afterwards.
+        table.search(self, parts, reached);
+        all.stream().filter(each -> !table.isSaved(each)).forEach(this::release);
+        return !parts.isEmpty() || !gone.isEmpty();
+    }
+
+    private void release(Object part) {
+        table.changeTracker().release(part);
+        if (pending.referrers() instanceof Referrers index) {
+            index.forget(part);
         }
     }
 }

@@ -74,6 +74,9 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Whether the last search for shared parts found some of them unreachable. */
     private boolean skippedUnreachableShared;
 
+    /** Null until a part moves. */
+    private @Nullable SharedParts sharedParts;
+
     /** Null unless other processes change the object too. */
     private @Nullable ForeignChanges foreignChanges;
 
@@ -367,7 +370,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         skippedUnreachableShared = false;
         Object self = pending.outsideWrites().hasShared() ? object().object() : null;
         if (self != null) {
-            skippedUnreachableShared = SharedParts.resolve(self, table, pending);
+            skippedUnreachableShared = sharedParts().resolve(self);
         }
         verifications.verifyRecord(pending.found);
     }
@@ -731,6 +734,42 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         assert object().isLocked();
         Object self = object().object();
         return self == null ? List.of() : new GraphWalk(table, self).find(candidates);
+    }
+
+    @Override
+    public List<Object> remaining(List<Object> candidates) {
+        Object self = object().object();
+        return self == null ? List.of() : sharedParts().remaining(self, candidates);
+    }
+
+    @Override
+    public void mayHaveLost(List<Object> parts) {
+        boolean isIdle =
+                object().lock().isHeldByCurrentThread() || !object().lock().isLocked();
+        if (!(isIdle
+                && object().object() instanceof Object self
+                && betweenCalls(() -> sharedParts().releaseMoved(self, parts)))) {
+            parts.forEach(this::sharedWritten);
+        }
+    }
+
+    private SharedParts sharedParts() {
+        if (sharedParts == null) {
+            sharedParts = new SharedParts(this);
+        }
+        return sharedParts;
+    }
+
+    /** Returns whether each change of a tracked part reaches the pending changes. */
+    boolean reportsAllChanges() {
+        return hasCheckpoint() && !isAlwaysAudited() && !binding.mode().replaysCalls() && !object().hasReplicas();
+    }
+
+    @Override
+    public boolean mayReferTo(Object durable) {
+        return hasCheckpoint() && pending.changed().isKnown()
+                ? watchList.suspend(() -> new ReferenceReader(table).leadsTo(pending.changed(), durable))
+                : has(durable);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.durable.changes.CommitView;
+import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.write.GraphWalk;
@@ -14,6 +15,8 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,7 @@ public final class AliasedParts {
                 ChangeTracker each = k < sharers.size() ? sharers.get(k) : ChangeTracker.of(part);
                 CommitView other = each == null ? null : CommitView.of(each);
                 if (other != null && other != state) {
+                    other.object().lock().gavePart();
                     to.accept(part, other);
                 }
             }
@@ -91,14 +95,12 @@ public final class AliasedParts {
      * That applies to all parts if either object is in a shared store: other processes load two copies, whose updates
      * would overwrite each other here. Elsewhere it applies to the parts that one transaction adds to both.
      *
-     * <p>Only a search distinguishes such a part from one that has moved, so a move takes time proportional to the
-     * state of its former owner.
-     *
      * @param call names the call in the message
+     * @return the parts that have moved, by former owner, for {@link #release}
      */
-    static void refuseShared(Object call, CommitView own) {
+    static Map<CommitView, List<Object>> refuseShared(Object call, CommitView own) {
         if (!own.table().hasForeign()) { // No part was taken over from another object.
-            return;
+            return Map.of();
         }
         Map<CommitView, List<Object>> partsByOwner = new LinkedHashMap<>();
         forEach(own, (part, other) -> {
@@ -118,10 +120,63 @@ public final class AliasedParts {
             if (!shared.isEmpty()) {
                 throw TransactionChanges.shared(call, shared.get(0), other.object(), own.object());
             }
-            // The former owner releases a part that has moved earlier, so that it is not searched for each reference.
-            parts.stream()
-                    .filter(each -> each instanceof Marked && !own.isNew(each))
-                    .forEach(own.table().changeTracker()::notifyOthers);
+        });
+        return partsByOwner;
+    }
+
+    /** Has the former owners release the parts that a commit has moved. A busy one does that at its next commit. */
+    static void release(Map<CommitView, List<Object>> moved) {
+        moved.forEach((former, parts) -> {
+            List<Object> marked =
+                    parts.stream().filter(Marked.class::isInstance).toList();
+            if (!marked.isEmpty()) {
+                former.mayHaveLost(marked);
+            }
+        });
+    }
+
+    /**
+     * Returns, for each of some changed parts that has had several owners, one that still contains it, apart from the
+     * owner in its mark. An owner that a call keeps busy has most likely given the part away, and counts as that.
+     *
+     * @param whileIdle runs an action with the lock of a state, unless that is busy
+     */
+    static Map<Object, CommitView> otherHolders(Collection<Object> parts, BiConsumer<CommitView, Runnable> whileIdle) {
+        Map<CommitView, List<Object>> byOwner = new LinkedHashMap<>();
+        for (Object part : parts) {
+            for (ChangeTracker each : ChangeTracker.sharing(part)) {
+                if (CommitView.of(each) instanceof CommitView other) {
+                    byOwner.computeIfAbsent(other, _ -> new ArrayList<>()).add(part);
+                }
+            }
+        }
+        Map<Object, CommitView> holders = new IdentityHashMap<>();
+        byOwner.forEach((other, candidates) ->
+                whileIdle.accept(other, () -> other.remaining(candidates).forEach(each -> holders.put(each, other))));
+        return holders;
+    }
+
+    /** Rejects a journaled call that has changed a part which two objects contain, as a transaction is rejected. */
+    static void refuseChanged(Object call, UndoLog log, int from) {
+        List<Object> moved = WrittenObjects.since(log, from).stream()
+                .filter(each -> each instanceof Marked part && ChangeTracker.isShared(part))
+                .toList();
+        otherHolders(moved, AliasedParts::runBetweenCalls).forEach((part, other) -> {
+            for (ChangeTracker each : ChangeTracker.sharersAndOwner(part)) {
+                if (CommitView.of(each) instanceof CommitView second
+                        && second != other
+                        && other.object().isReady()
+                        && second.betweenCalls(() -> UndoLog.readPaused(() -> saves(second, part)))) {
+                    throw TransactionChanges.shared(call, part, other.object(), second.object());
+                }
+            }
+        });
+    }
+
+    private static void runBetweenCalls(CommitView state, Runnable action) {
+        boolean _ = state.betweenCalls(() -> {
+            action.run();
+            return true;
         });
     }
 
@@ -144,7 +199,7 @@ public final class AliasedParts {
             boolean waits = attempt > 0 || !lock.isLocked() || lock.isHeldByCurrentThread();
             boolean isSearched = waits
                     && state.betweenCalls(() -> {
-                        found.addAll(UndoLog.readPaused(() -> state.having(parts)));
+                        found.addAll(state.remaining(parts));
                         return true;
                     });
             if (isSearched) {

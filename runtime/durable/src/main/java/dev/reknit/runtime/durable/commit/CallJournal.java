@@ -70,6 +70,9 @@ public abstract class CallJournal implements JournalMode {
      */
     volatile boolean isStalled;
 
+    /** The last transaction that has made a journaled call before the object was first saved; null for none. */
+    private @Nullable Object callingUnit;
+
     /** Selects a journal mode. */
     public interface Factory {
         CallJournal create(ObjectContext object, ChangeListener listener);
@@ -168,6 +171,15 @@ public abstract class CallJournal implements JournalMode {
      */
     public final boolean isOnlyConstructed() {
         return unsaved.baseline().isConstructed() && !object.isProvisional() && object.saves();
+    }
+
+    /** See {@code JournalOwner#calledIn}. */
+    public final void calledIn(Object unit) {
+        callingUnit = isOnlyConstructed() ? unit : null;
+    }
+
+    final boolean hasCallIn(Object unit) {
+        return callingUnit == unit;
     }
 
     /**

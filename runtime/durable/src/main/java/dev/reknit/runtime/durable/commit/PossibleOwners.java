@@ -23,16 +23,18 @@ import java.util.Set;
  * not new to that object, and a former owner also encodes the new children of a part that it has given away. So each
  * owner counts, unless a short search finds the part in an object that this thread has locked.
  */
-final class PossibleOwners {
+public final class PossibleOwners {
     /** The number of objects and elements after which a search gives up. */
     private static final int MAX_SEARCH = 1_000;
 
     /** The objects that the search of each locked owner has found. */
     private final Map<Object, Set<Object>> searched = new IdentityHashMap<>(0);
 
-    /** Returns the owners of a part that this thread has not locked; none if a locked one contains the part. */
+    PossibleOwners() {}
+
+    /** Returns the owners of a part that this thread has not locked, the newest first; none if a locked one contains the part. */
     List<Object> unlocked(Object part) {
-        List<Object> all = part instanceof Marked ? byMark(part) : PartOwners.roots(part);
+        List<Object> all = all(part);
         List<Object> unlocked = new ArrayList<>(0);
         List<Object> locked = new ArrayList<>(0);
         all.forEach(root -> (InstanceLock.of(root).isHeldByCurrentThread() ? locked : unlocked).add(root));
@@ -43,9 +45,26 @@ final class PossibleOwners {
         return isInLocked ? List.of() : unlocked;
     }
 
-    private static List<Object> byMark(Object part) {
+    /** Returns whether one of the owners of a part is locked by this thread, and contains it. Searches without a limit. */
+    public static boolean isInLocked(Object part) {
+        for (Object root : all(part)) {
+            if (InstanceLock.of(root).isHeldByCurrentThread()
+                    && InstanceLock.listenerOf(root) instanceof CommitTarget target) {
+                CommitView state = target.calls().forCommit();
+                if (state.watchList().suspend(() -> UndoLog.readPaused(() -> state.has(part)))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static List<Object> all(Object part) {
+        if (!(part instanceof Marked)) {
+            return PartOwners.roots(part);
+        }
         List<Object> roots = new ArrayList<>(1);
-        for (ChangeTracker each : ChangeTracker.sharersAndOwner(part)) {
+        for (ChangeTracker each : ChangeTracker.sharersAndOwner(part).reversed()) {
             CommitView state = CommitView.of(each);
             Object root = state == null ? null : state.object().object();
             if (root != null) {

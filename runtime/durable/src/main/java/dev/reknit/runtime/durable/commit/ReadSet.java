@@ -6,11 +6,11 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.changes.CommitView;
+import dev.reknit.runtime.durable.changes.DroppedParts;
 import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.context.ObjectState;
 import dev.reknit.runtime.encoding.types.FixedObjects;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
-import dev.reknit.runtime.encoding.write.GraphWalk;
-import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Unloading;
 import dev.reknit.runtime.state.ChangeTracker;
@@ -21,10 +21,13 @@ import dev.reknit.runtime.state.ReadLog;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.invoke.VarHandle;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,33 +52,29 @@ import org.jspecify.annotations.Nullable;
  *   <li>The thread's previous call of the method had a conflict, so that a repetition does not starve.
  * </ul>
  *
- * <p><b>Held parts.</b> A call may read a part that its caller has obtained earlier. The part's mark names an owner,
- * but a removed part keeps its mark. So such a read neither waits nor locks, and conflicts only if a search still finds
- * the part in an owner that has changed. A search also precedes the lock for a change of such a part.
+ * <p><b>Held parts.</b> A call may use a part that its caller has obtained earlier, and that another call is moving.
+ * Only an owner's lock or version tells where such a part is. So the call reads or locks each of its
+ * {@link PossibleOwners}, even if the part has left them all.
  */
 public final class ReadSet extends ReadLog {
     /** The method whose last call on this thread had a conflict. */
     private static final ThreadLocal<@Nullable Site> CONFLICTED = Unloading.threadLocal();
 
-    /** If the search for a held part visits more objects, locking its last owner is cheaper than going on. */
-    private static final int MAX_SEARCH_BEFORE_LOCK = 1_000;
-
-    /** How often a search begins, if the writes of another call keep it from reading every object. */
-    private static final int SEARCHES = 4;
-
     private final AtomicUnit unit;
     private final Site site;
 
-    // These three are replaced at their first entry, because most calls have none.
+    // These are replaced at their first entry, because most calls have none.
     private Map<InstanceLock, Read> reads = Collections.emptyMap();
     private Map<Object, BooleanSupplier> missing = Collections.emptyMap();
-    private Map<Object, Object> formerOwners = Collections.emptyMap();
+
+    /** The used parts that another process may have removed; see {@link DroppedParts}. */
+    private Set<Object> dropped = Collections.emptySet();
 
     // The owners of the last parts that were used, which spare the lookup for their further parts.
     private @Nullable ChangeTracker readOwner;
     private @Nullable ChangeTracker lockedOwner;
 
-    /** Null until the call changes a part that has moved. */
+    /** Null until the call uses a held part. */
     private @Nullable PossibleOwners possibleOwners;
 
     /** The objects that the call uses without isolation; see {@link #exempt}. */
@@ -87,24 +86,11 @@ public final class ReadSet extends ReadLog {
     /** The object that has caused a conflict. The call fails even if it has caught that exception. */
     private @Nullable Object conflicting;
 
-    /** A collection that the call has read, and that a shared object may have replaced; see {@link #refuseOutdated}. */
+    /** A part that the call has used, and that a shared object may have replaced; see {@link #refuseOutdated}. */
     private @Nullable Object outdated;
 
     /** The first read of an object. */
-    private static final class Read {
-        private final Object root;
-        private final ObjectContext object;
-        private final int version;
-
-        /** The held parts that were read; null once the call has read the object itself. */
-        private @Nullable Set<Object> heldParts;
-
-        Read(Object root, ObjectContext object) {
-            this.root = root;
-            this.object = object;
-            this.version = object.lock().version();
-        }
-    }
+    private record Read(Object root, ObjectContext object, int version) {}
 
     /** Creates the empty set of a call of the given method. */
     public ReadSet(AtomicUnit unit, Site site) {
@@ -133,33 +119,78 @@ public final class ReadSet extends ReadLog {
             if (!InstanceLock.of(object).isHeldByCurrentThread()) {
                 readObject(target.calls().object());
             }
-        } else if (readOwner == null || !readOwner.keeps(object)) {
-            CommitView owner = unlockedOwner(object);
-            if (owner != null && hasReadItself(owner.object())) {
-                readOwner = ChangeTracker.of(object);
-            } else if (owner != null && mayBePart(object, owner)) {
-                readHeldPart(object, owner.object());
-            } else if (lockedOwner == null || !lockedOwner.keeps(object)) {
-                readAfterReload(object);
+        } else if (readOwner == null || !readOwner.keeps(object) || ChangeTracker.isShared(object)) {
+            isolateMarked(object, /* locks= */ false);
+        }
+    }
+
+    private void isolateMarked(Marked part, boolean locks) {
+        CommitView owner = unlockedOwner(part);
+        if (ChangeTracker.isShared(part)) { // The mark may name a former owner.
+            isolate(part, locks);
+        } else if (owner != null && hasRead(owner.object().lock())) {
+            if (locks) {
+                lock(owner.object());
+            } else {
+                readOwner = ChangeTracker.of(part);
+            }
+        } else if (owner != null && mayBePart(part, owner)) {
+            isolate(part, locks);
+        } else if ((lockedOwner == null || !lockedOwner.keeps(part)) && sharedOwnerOf(part) instanceof Marked root) {
+            // While a shared object is reloaded, the marks of its parts name a closed change tracker, or none.
+            read(root);
+        }
+        if (ChangeTracker.isOrphan(part)) {
+            outdated = part;
+        }
+        noteIfDropped(part);
+    }
+
+    /**
+     * Locks or reads each object that may contain a part. Only the end of a running call shows where it has left the
+     * part, so the owners are listed again after each wait.
+     */
+    private void isolate(Object part, boolean locks) {
+        for (ObjectContext next = nextOwner(part, locks); next != null; next = nextOwner(part, locks)) {
+            if (next.lock().isLocked() && PossibleOwners.isInLocked(part)) {
+                return; // A wait for a former owner could deadlock needlessly.
+            } else if (locks) {
+                lock(next);
+            } else {
+                readObject(next);
             }
         }
     }
 
-    /**
-     * Locks the shared object, if any, whose state has had a part. While that object is reloaded, the part's mark names
-     * a closed change tracker or none, and only the end of the reload shows whether the part has kept its place.
-     */
-    private void readAfterReload(Marked part) {
-        if (sharedOwnerOf(part) instanceof Marked owner) {
-            read(owner);
+    private @Nullable ObjectContext nextOwner(Object part, boolean locks) {
+        for (Object root : possibleOwners().unlocked(part)) {
+            if (InstanceLock.listenerOf(root) instanceof CommitTarget target) {
+                ObjectContext owner = target.calls().object();
+                boolean isInUse = owner.isMovable() || owner.state() != ObjectState.CLOSED;
+                if (isInUse && rootIfIsolated(owner) != null && (locks || !hasRead(owner.lock()))) {
+                    return owner;
+                }
+            }
         }
-        if (part instanceof TrackedCollection && ChangeTracker.isOrphan(part)) {
-            outdated = part;
+        return null;
+    }
+
+    private PossibleOwners possibleOwners() {
+        if (possibleOwners == null) {
+            possibleOwners = new PossibleOwners();
+        }
+        return possibleOwners;
+    }
+
+    private void noteIfDropped(Object part) {
+        if (DroppedParts.includes(part)) {
+            dropped = dropped.isEmpty() ? newIdentitySet() : dropped;
+            dropped.add(part);
         }
     }
 
     private void readObject(ObjectContext object) {
-        Object root = hasReadItself(object) ? null : rootIfIsolated(object);
+        Object root = hasRead(object.lock()) ? null : rootIfIsolated(object);
         if (root == null) {
             return;
         }
@@ -173,37 +204,10 @@ public final class ReadSet extends ReadLog {
         if (lock.isLocked() && !Thread.holdsLock(root)) {
             awaitRelease(root, lock, site);
         }
-        Read ofParts = add(new Read(root, object));
-        if (ofParts != null) {
-            checkUnchanged(ofParts);
+        if (reads.isEmpty()) {
+            reads = new HashMap<>(4);
         }
-    }
-
-    private void readHeldPart(Object part, ObjectContext owner) {
-        Read read = reads.get(owner.lock());
-        if (read == null) {
-            Object root = rootIfIsolated(owner);
-            // In a shared store, a later search would miss a part that the catching up has replaced.
-            if (root == null || (owner.isMovable() && hasLeft(part, root))) {
-                return;
-            }
-            beginReading();
-            if (isRepetition && part instanceof Marked && !hasLeft(part, root)) {
-                unit.lock(root, site);
-                return;
-            }
-            read = new Read(root, owner);
-            read.heldParts = newIdentitySet();
-            add(read);
-        }
-        if (read.heldParts != null) {
-            read.heldParts.add(part);
-        }
-    }
-
-    private boolean hasReadItself(ObjectContext object) {
-        Read read = reads.get(object.lock());
-        return read != null && read.heldParts == null;
+        reads.put(lock, new Read(root, object, lock.version()));
     }
 
     /** Returns the state that an object's mark names; null if there is none, or if this thread has locked it. */
@@ -248,14 +252,6 @@ public final class ReadSet extends ReadLog {
         }
     }
 
-    /** Adds a read, and returns the one that it replaces. */
-    private @Nullable Read add(Read read) {
-        if (reads.isEmpty()) {
-            reads = new HashMap<>(4);
-        }
-        return reads.put(read.object.lock(), read);
-    }
-
     /**
      * Notes that the running atomic call, if there is one, has looked for an object in vain.
      *
@@ -270,6 +266,20 @@ public final class ReadSet extends ReadLog {
         }
     }
 
+    /**
+     * Notes that the running atomic call, if there is one, has listed the keys of a class.
+     *
+     * @param isShared whether other processes can create objects, which no validation here could exclude
+     * @param isChanged returns whether another call has created or removed an object since, or is about to
+     */
+    public static void listed(String type, boolean isShared, BooleanSupplier isChanged) {
+        if (isShared && current() instanceof ReadSet set) {
+            set.unit.sharedListing = type;
+        }
+        // Each listing needs an entry of its own.
+        notFound(new StringBuilder("the keys of ").append(type), isChanged);
+    }
+
     // ---- accesses that need the lock
 
     @Override
@@ -279,82 +289,35 @@ public final class ReadSet extends ReadLog {
                 lock(target.calls().object());
             }
         } else {
-            lockOwner(object, unlockedOwner(object));
-            if (ChangeTracker.isShared(object)) {
-                lockOwnersAfterMove(object);
-            }
-        }
-    }
-
-    /** The mark of a part that has moved may name a former owner. */
-    private void lockOwnersAfterMove(Marked part) {
-        if (possibleOwners == null) {
-            possibleOwners = new PossibleOwners();
-        }
-        for (Object root : possibleOwners.unlocked(part)) {
-            if (InstanceLock.listenerOf(root) instanceof CommitTarget target
-                    && target.calls().object().saves()
-                    && !target.calls().object().isMovable()) {
-                lockForHeldPart(part, target.calls().object());
-            }
+            isolateMarked(object, /* locks= */ true);
         }
     }
 
     @Override
     protected void expose(Marked holder, @Nullable Object part) {
-        CommitView owner = unlockedOwner(holder);
-        if (owner != null && (part == null || !(CopyRules.isRecordOfValues(part) || FixedObjects.isFixed(part)))) {
-            lockOwner(holder, owner);
-        }
-    }
-
-    private void lockOwner(Marked part, @Nullable CommitView owner) {
-        if (owner != null && hasReadItself(owner.object())) {
-            lock(owner.object());
-        } else if (owner != null && mayBePart(part, owner)) {
-            lockForHeldPart(part, owner.object());
+        if ((unlockedOwner(holder) != null || ChangeTracker.isShared(holder))
+                && (part == null || !(CopyRules.isRecordOfValues(part) || FixedObjects.isFixed(part)))) {
+            isolateMarked(holder, /* locks= */ true);
         }
     }
 
     @Override
-    protected void use(Object part, Object owner) {
-        if (InstanceLock.listenerOf(owner) instanceof CommitTarget target) {
-            ObjectContext object = target.calls().object();
-            if (object.isMovable() && LibraryTypes.isKnown(part.getClass())) {
-                lockForLibraryPart(part, owner, object);
-            } else if (object.saves()) {
-                lockForHeldPart(part, object);
+    protected void use(Object part) {
+        List<Object> roots = possibleOwners().unlocked(part);
+        if (!roots.isEmpty()) {
+            isolate(part, /* locks= */ true);
+        }
+        for (Object each : roots) {
+            // Catching up refills or replaces a library's collection.
+            if (InstanceLock.listenerOf(each) instanceof CommitTarget owner
+                    && owner.calls().object().isMovable()
+                    && LibraryTypes.isKnown(part.getClass())
+                    && !owner.calls().forCommit().parts().isNewestOwner(part)
+                    && !PossibleOwners.isInLocked(part)) {
+                outdated = part;
             }
         }
-    }
-
-    /** Catching up refills or replaces a library's collection, so it must precede the use and the copy of that part. */
-    private void lockForLibraryPart(Object part, Object root, ObjectContext owner) {
-        if (!owner.saves() || owner.lock().isLocked() || !hasLeft(part, root)) {
-            lock(owner);
-        }
-        boolean isOfEarlierState = InstanceLock.listenerOf(root) instanceof CommitTarget current
-                && !current.calls().forCommit().parts().isNewestOwner(part);
-        if (isOfEarlierState && owner.saves() && hasLeft(part, root)) {
-            outdated = part;
-        }
-    }
-
-    /** In a shared store, a held part may be out of date. So it counts as read, and the commit rejects its change. */
-    private void lockForHeldPart(Object part, ObjectContext owner) {
-        Object root = rootIfIsolated(owner);
-        if (root != null && owner.isMovable()) {
-            readHeldPart(part, owner);
-        } else if (root != null && !hasLeft(part, root)) {
-            try {
-                lock(owner);
-            } catch (CheckpointDeadlockException deadlock) {
-                // The short search may have ended in doubt. A full one costs less than rejecting the call needlessly.
-                if (conflicting != null || !hasLeft(part, root, Integer.MAX_VALUE)) {
-                    throw deadlock;
-                }
-            }
-        }
+        noteIfDropped(part);
     }
 
     private void lock(ObjectContext object) {
@@ -363,27 +326,6 @@ public final class ReadSet extends ReadLog {
             beginReading();
             unit.lock(root, site);
         }
-    }
-
-    /** Returns whether a short search shows that a part has left its last owner. */
-    private boolean hasLeft(Object part, Object owner) {
-        return hasLeft(part, owner, MAX_SEARCH_BEFORE_LOCK);
-    }
-
-    private boolean hasLeft(Object part, Object owner, int maxVisits) {
-        if (formerOwners.get(part) == owner) {
-            return true;
-        }
-        Set<Object> wanted = newIdentitySet();
-        wanted.add(part);
-        if (mayContain(owner, wanted, maxVisits)) {
-            return false;
-        }
-        if (formerOwners.isEmpty()) {
-            formerOwners = new IdentityHashMap<>(2);
-        }
-        formerOwners.put(part, owner);
-        return true;
     }
 
     private static Set<Object> newIdentitySet() {
@@ -419,7 +361,7 @@ public final class ReadSet extends ReadLog {
      */
     public void validate() {
         try {
-            validateAll(/* locksRows= */ true);
+            validateAll(/* hasReturned= */ true);
         } finally {
             unit.reads(null);
         }
@@ -432,7 +374,7 @@ public final class ReadSet extends ReadLog {
     public @Nullable RuntimeException validateAfter(Throwable failure) {
         try {
             if (givesWay && mayStemFromReads(failure)) {
-                validateAll(/* locksRows= */ false); // The failure may have aborted the database's transaction.
+                validateAll(/* hasReturned= */ false); // The failure may have aborted the database's transaction.
             }
             return null;
         } catch (CheckpointDeadlockException conflict) {
@@ -452,20 +394,23 @@ public final class ReadSet extends ReadLog {
         return (failure instanceof Exception && !isOfWait) || failure instanceof AssertionError;
     }
 
-    private void validateAll(boolean locksRows) {
+    private void validateAll(boolean hasReturned) {
         if (conflicting != null) {
             throw conflict(conflicting);
         }
         if (!reads.isEmpty()) {
             VarHandle.acquireFence(); // The body's reads precede the tests of the locks.
             for (Read each : reads.values().toArray(new Read[0])) { // Locking an object removes its read.
-                validate(each, locksRows);
+                validate(each);
             }
         }
-        if (locksRows && outdated != null) {
+        if (hasReturned && outdated == null && !dropped.isEmpty()) {
+            outdated = DroppedParts.firstRemoved(dropped, lockedStates(), Objects.requireNonNull(UndoLog.current()));
+        }
+        if (hasReturned && outdated != null) {
             refuseOutdated(outdated);
         }
-        if (locksRows && !missing.isEmpty()) {
+        if (hasReturned && !missing.isEmpty()) {
             missing.forEach((identity, exists) -> {
                 if (exists.getAsBoolean()) {
                     throw conflict(identity);
@@ -477,32 +422,31 @@ public final class ReadSet extends ReadLog {
         }
     }
 
-    /** A replaced collection lacks the changes of other processes. A retry would read it again. */
-    private void refuseOutdated(Object collection) {
-        Class<?> type =
-                collection instanceof TrackedCollection ? collection.getClass().getSuperclass() : collection.getClass();
+    private List<CommitView> lockedStates() {
+        List<CommitView> states = new ArrayList<>();
+        unit.forEachLock(each -> {
+            if (each.listener() instanceof CommitTarget target) {
+                states.add(target.calls().forCommit());
+            }
+        });
+        return states;
+    }
+
+    /** Such a part lacks the changes of other processes, which may have moved it. A retry would use it again. */
+    private void refuseOutdated(Object part) {
+        Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
         unit.forEachLock(each -> {
             if (each.crossProcessLock() != null) {
-                throw new RefusedCallException(unit + " was rolled back: it has used a "
-                        + type.getName()
+                throw new RefusedCallException(unit + " was rolled back: it has used a " + type.getName()
                         + " that is no longer a part of its object, because another process has removed or replaced"
-                        + " it. Get the collection inside the atomic method, or pass a copy");
+                        + " it. Get the part inside the atomic method, or pass a copy");
             }
         });
     }
 
-    private void validate(Read read, boolean locksRows) {
+    private void validate(Read read) {
         InstanceLock lock = read.object.lock();
-        if (read.object.isMovable() && locksRows) {
-            unit.lock(read.root, site); // Loads the changes of other processes, and checks the version.
-            return;
-        }
-        if (lock.isLocked() && isStillRead(read)) {
-            if (read.object.isMovable()) { // The holder may be waiting in the database for this call.
-                throw conflict(read.object);
-            }
-            awaitRelease(read.root, lock, site);
-        }
+        awaitRelease(read.root, lock, site);
         checkUnchanged(read);
         if (lock.listener() instanceof CommitTarget target) {
             target.calls().earlyReads().readByTransaction();
@@ -510,37 +454,9 @@ public final class ReadSet extends ReadLog {
     }
 
     private void checkUnchanged(Read read) {
-        if (read.object.lock().version() != read.version && (read.object.isMovable() || isStillRead(read))) {
+        if (read.object.lock().version() != read.version) {
             throw conflict(read.object);
         }
-    }
-
-    /** Returns false if the call has read only objects that have left the state. */
-    private static boolean isStillRead(Read read) {
-        return read.heldParts == null || mayContain(read.root, read.heldParts, Integer.MAX_VALUE);
-    }
-
-    /** Searches without the lock, whose holder may be waiting for this thread. Returns true if in doubt. */
-    private static boolean mayContain(Object root, Set<Object> parts, int maxVisits) {
-        return UndoLog.readPaused(() -> {
-            for (int i = 0; i < SEARCHES; i++) {
-                try {
-                    GraphWalk walk = new GraphWalk(ObjectTable.lookingOn(), root);
-                    for (int visits = 0; !walk.isDone(); visits++) {
-                        if (visits == maxVisits || parts.contains(walk.next())) {
-                            return true;
-                        }
-                        boolean _ = walk.read();
-                    }
-                    if (!walk.isIncomplete()) {
-                        return false;
-                    }
-                } catch (RuntimeException changing) {
-                    // Like an incomplete walk, this proves nothing.
-                }
-            }
-            return true;
-        });
     }
 
     private AtomicConflictException conflict(Object object) {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.durable.changes.CallChanges;
 import dev.reknit.runtime.durable.changes.ChangeListener;
+import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.changes.EncodedCheckpoint;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.format.StoredCheckpoint;
@@ -16,6 +17,8 @@ import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -94,6 +97,9 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         RedoCall call = Objects.requireNonNull(currentCall);
         JournaledMethod method = call.method();
         unsaved().collect(log, from);
+        if (unsaved().callChanges().metForeign()) {
+            AliasedParts.refuseChanged(method, log, from);
+        }
         try {
             lastCallChanged = write(/* flags= */ 0, method.label(), call.storedArguments(), /* savesReferred= */ true);
         } catch (StoreException unwritten) {
@@ -173,6 +179,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
      *     for {@link #flush}, which leaves that to its caller
      */
     private boolean write(int flags, byte[] label, byte[] arguments, boolean savesReferred) {
+        Map<CommitView, List<Object>> moved = Map.of();
         try {
             commit.encode();
             if (label.length > 0) { // Only the record of a call has a label.
@@ -183,7 +190,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
                 return false;
             }
             if (object().isMovable()) {
-                AliasedParts.refuseShared(
+                moved = AliasedParts.refuseShared(
                         label.length > 0 ? Objects.requireNonNull(currentCall).method() : "A call", unsaved());
             }
             if (savesReferred) {
@@ -195,6 +202,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
             throw failure;
         }
         commit.appended();
+        AliasedParts.release(moved);
         AliasedParts.reportShared(unsaved()); // Warns of new parts that another durable object has too.
         return true;
     }

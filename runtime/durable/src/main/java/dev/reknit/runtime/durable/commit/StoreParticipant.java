@@ -7,6 +7,7 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
+import dev.reknit.runtime.durable.changes.CommitView;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.StagedParticipant;
 import dev.reknit.runtime.durable.context.StoreContext;
@@ -19,7 +20,9 @@ import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,9 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     /** Whether this store's records are committed as part of the deciding transaction. */
     private boolean isCommittedByDecider;
+
+    /** The parts that the changes have taken from other objects, by former owner. */
+    private Map<CommitView, List<Object>> movedParts = Map.of();
 
     StoreParticipant(StoreContext store) {
         this.store = store;
@@ -159,6 +165,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     private void notifyCommitted() {
         changes.appended();
         objects.forEach(CommitTarget::changedByUnit);
+        AliasedParts.release(movedParts);
     }
 
     // ---- records
@@ -171,7 +178,14 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     private void writeChanges(AtomicUnit unit, Kind kind, List<String> otherParticipants) {
         changes.encode();
         for (int i = 0; i < objects.size(); i++) {
-            AliasedParts.refuseShared(unit, objects.get(i).calls().forCommit());
+            Map<CommitView, List<Object>> moved =
+                    AliasedParts.refuseShared(unit, objects.get(i).calls().forCommit());
+            if (!moved.isEmpty()) {
+                movedParts = movedParts.isEmpty() ? new LinkedHashMap<>() : movedParts;
+                moved.forEach((former, parts) -> movedParts
+                        .computeIfAbsent(former, _ -> new ArrayList<>())
+                        .addAll(parts));
+            }
         }
         try {
             store.storage().checkAvailable();

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -72,6 +73,11 @@ public final class TransactionChanges implements ChangedObjects {
      */
     private boolean mayHaveChangedPart;
 
+    /** The changes of parts that have had several owners, which wait for one search of each; null after that. */
+    private @Nullable List<Report> ofMovedParts = List.of();
+
+    private record Report(Object part, Predicate<CommitView> mayHave, Consumer<CommitView> addParts) {}
+
     private TransactionChanges(AtomicUnit unit) {
         this.unit = unit;
         unit.forEachLock(each -> {
@@ -96,6 +102,7 @@ public final class TransactionChanges implements ChangedObjects {
         TransactionChanges found = new TransactionChanges(unit);
         UnlockedParts.check(unit, log, found.locked, savedSeparately);
         log.changedSince(0, found);
+        found.addMoved();
         found.addUntracked();
         found.addAudited();
         found.addRemoved();
@@ -120,6 +127,11 @@ public final class TransactionChanges implements ChangedObjects {
     }
 
     private void enlistStores() {
+        if (unit.sharedListing != null && !toCommit.isEmpty()) {
+            throw new RefusedCallException(unit + " was rolled back: it has listed the keys of " + unit.sharedListing
+                    + " and changed an object, while another process may add a key. List the keys before the call, or"
+                    + " keep the keys or their number in a durable object");
+        }
         for (CommitTarget each : targets) {
             if (toCommit.contains(each.calls())) {
                 enlistChanged(each);
@@ -267,16 +279,45 @@ public final class TransactionChanges implements ChangedObjects {
     }
 
     /**
-     * Adds the objects that exist only as constructed. If the unit has changed any object, those are all the unsaved
-     * ones, since it may have stored references to them. Otherwise they are the ones that the unit has constructed.
+     * Adds the objects that exist only as constructed: those that the unit has constructed and, if it has changed any
+     * object, those that have had a journaled call, or to which a change refers.
      */
     private void addConstructed() {
-        boolean anyChanged = !toCommit.isEmpty();
-        for (CommitTarget target : targets) {
-            CallJournal each = target.calls();
-            boolean needsSaving = anyChanged ? each.isOnlyConstructed() : target.isNewInUnit();
-            if (needsSaving && canCommitWithOthers(each)) {
-                addChanged(each);
+        for (int known = -1; known < toCommit.size(); ) { // An added object may refer to further ones.
+            known = toCommit.size();
+            for (CommitTarget target : targets) {
+                CallJournal each = target.calls();
+                if (!toCommit.contains(each)
+                        && (target.isNewInUnit() || (known > 0 && each.isOnlyConstructed() && isNeeded(each)))
+                        && canCommitWithOthers(each)) {
+                    addChanged(each);
+                }
+            }
+        }
+    }
+
+    private boolean isNeeded(CallJournal constructed) {
+        Object root = Objects.requireNonNull(constructed.object().object());
+        return constructed.hasCallIn(unit)
+                || toCommit.stream().anyMatch(each -> each.forCommit().mayReferTo(root));
+    }
+
+    /** A part that all its former owners lack belongs to the owner in its mark, like any other part. */
+    private void addMoved() {
+        List<Report> reports = Objects.requireNonNull(ofMovedParts);
+        ofMovedParts = null;
+        if (reports.isEmpty()) {
+            return;
+        }
+        Map<Object, CommitView> otherHolders = AliasedParts.otherHolders(
+                reports.stream().map(Report::part).toList(),
+                (state, search) -> UnlockedParts.runIfIdle(state, unit, search));
+        for (Report each : reports) {
+            CallJournal owner = byTracker.get(ChangeTracker.of(each.part));
+            if (owner != null && !otherHolders.containsKey(each.part)) {
+                addChanged(owner, each.addParts);
+            } else {
+                reportToOwner(each.part, each.mayHave, each.addParts);
             }
         }
     }
@@ -384,6 +425,11 @@ public final class TransactionChanges implements ChangedObjects {
      */
     private void reportToOwner(Object object, Predicate<CommitView> mayHave, Consumer<CommitView> addParts) {
         mayHaveChangedPart |= !InstanceLock.isDurable(object);
+        if (ofMovedParts != null && object instanceof Marked part && ChangeTracker.isShared(part)) {
+            ofMovedParts = ofMovedParts.isEmpty() ? new ArrayList<>() : ofMovedParts;
+            ofMovedParts.add(new Report(object, mayHave, addParts));
+            return;
+        }
         ChangeTracker tracker = ChangeTracker.of(object);
         if (tracker != null) {
             CallJournal owner = byTracker.get(tracker);
@@ -484,7 +530,8 @@ public final class TransactionChanges implements ChangedObjects {
      */
     static RefusedCallException shared(Object call, Object part, ObjectContext one, ObjectContext other) {
         return new RefusedCallException(call + " was rolled back: " + name(part) + " belongs to both " + one + " and "
-                + other + ", and each would have its own copy after a restart. Keep it in one of them, and its key"
+                + other
+                + ", and each would have its own copy after a restart. Keep it in one of them, and a copy or its key"
                 + " in the other; or make it durable itself, with @Checkpointed and a @Key; or make it"
                 + " immutable, with final fields. To move it, add and remove it in one @Atomic method");
     }

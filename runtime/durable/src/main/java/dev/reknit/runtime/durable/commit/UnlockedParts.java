@@ -118,20 +118,26 @@ final class UnlockedParts {
         return state.has(part);
     }
 
-    /**
-     * Returns whether an object's state has a part, if no call holds its lock; otherwise false. Waits for the store's
-     * background work, such as a checkpoint, but never for a call.
-     */
     private static boolean searchIfIdle(CommitView state, Object part, AtomicUnit unit) {
+        boolean[] isFound = {false};
+        runIfIdle(state, unit, () -> isFound[0] = state.has(part));
+        return isFound[0];
+    }
+
+    /** Runs a search with an object's lock, unless a call holds it. Waits for the store's background work. */
+    static void runIfIdle(CommitView state, AtomicUnit unit, Runnable search) {
         InstanceLock lock = state.object().lock();
-        if (!unit.borrow(lock, /* isBackground= */ IoThread.class::isInstance, state.object())) {
-            return false;
-        }
-        try {
-            // The parts that the search reads must not count as handed out.
-            return !state.isClosed() && state.watchList().suspend(() -> state.has(part));
-        } finally {
-            lock.unlock();
+        if (unit.borrow(lock, /* isBackground= */ IoThread.class::isInstance, state.object())) {
+            try {
+                // The parts that the search reads must not count as handed out.
+                boolean _ = !state.isClosed()
+                        && state.watchList().suspend(() -> {
+                            search.run();
+                            return true;
+                        });
+            } finally {
+                lock.unlock();
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
@@ -62,6 +63,10 @@ final class CallListener implements JournalOwner, CommitTarget {
         this.checkpointer = durable.checkpointer();
         this.joinsTransactions =
                 context.type().joinsTransactions(context.store().environment());
+        if (joinsTransactions && CheckpointGate.expectsTransactions()) {
+            Deciders.of(context.store().environment())
+                    .checkJoining(context.type().name(), context.type().store());
+        }
     }
 
     DurableObject durable() {
@@ -282,6 +287,11 @@ final class CallListener implements JournalOwner, CommitTarget {
     @Override
     public boolean isNewInUnit() {
         return durable.origin().isNewInUnit();
+    }
+
+    @Override
+    public void calledIn(Object unit) {
+        callJournal.calledIn(unit);
     }
 
     /** Notes that a transaction has committed a change of the object, or its removal. */

@@ -43,6 +43,14 @@ public final class LocalHome extends StoreHome {
     }
 
     @Override
+    public boolean mayChangeKeys(DurableClass type) {
+        return store.liveObjects().all().stream()
+                .filter(each -> each.lock().isHeldByUnit() && !each.lock().isHeldByCurrentThread())
+                .filter(each -> each.identity().name().equals(type.name()))
+                .anyMatch(each -> each.context().isRemovedInUnit() || !exists(type, each.identity()));
+    }
+
+    @Override
     public List<String> keys(DurableClass type, @Nullable String after, int limit) {
         if (UndoLog.isOutside()) {
             store.tryCompleteRemovals();

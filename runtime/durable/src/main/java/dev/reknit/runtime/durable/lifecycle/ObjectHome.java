@@ -54,6 +54,11 @@ public interface ObjectHome {
     /** As {@link #keys(DurableClass, String, int)}, for the objects that may have undelivered messages. */
     List<String> undelivered(DurableClass type, @Nullable String after, int limit);
 
+    /** Returns whether the transaction of another thread may be about to create or remove an object of a class. */
+    default boolean mayChangeKeys(DurableClass type) {
+        return false;
+    }
+
     /** Returns whether other processes change the store too. */
     boolean hasOtherWriters();
 

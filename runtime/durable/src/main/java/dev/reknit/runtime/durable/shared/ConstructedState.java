@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.shared;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.compare.StateImage;
 import dev.reknit.runtime.encoding.jdk.Views;
@@ -13,9 +14,11 @@ import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.write.TrialEncoding;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.TrackedCollection;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
@@ -29,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resets the caches of a {@link SharedObject}: the {@link UnsavedFields} of the object and of its <i>parts</i>, the
- * objects that its state refers to. Only fields that are not final are reset; no object in a field is cleared.
+ * objects that its state refers to. The fields that are not final are reset, and the <i>indexes</i> are emptied: the
+ * transient collections that the constructor leaves empty, and that an {@code @AfterRecovery} method fills.
  * Thread-safe, but the methods that read the state need the object's lock.
  *
  * <p>An unsaved field <i>may be a cache</i> if it is merely transient. One that is injected or {@code @Ephemeral} is
@@ -53,6 +57,8 @@ final class ConstructedState {
     /** The non-final unsaved fields of the object, and of the parts that its constructor has created. */
     @GuardedBy("this")
     private final Map<Object, List<Slot>> slots = new IdentityHashMap<>(1);
+
+    private final List<Object> indexes = new ArrayList<>(0);
 
     /** Whether the constructor has returned, and the factory has not. */
     @GuardedBy("this")
@@ -102,6 +108,7 @@ final class ConstructedState {
                 slots.computeIfAbsent(part, _ -> new ArrayList<>()).add(new Slot(each, part));
             }
         }
+        forEachMutableCache(self, (_, _, value) -> indexes.add(value));
         this.constructedImage = !durable.type().logsEffects() ? StateImage.of(self, types) : null;
     }
 
@@ -130,6 +137,13 @@ final class ConstructedState {
      * and the possible caches of the kept parts, which the reload fills in place.
      */
     void resetForReload() {
+        for (Object each : indexes) {
+            if (each instanceof Map<?, ?> map) {
+                map.clear();
+            } else if (each instanceof Collection<?> collection) {
+                collection.clear();
+            }
+        }
         resetToConstructed(self, _ -> true);
         keptParts().forEach(each -> resetToConstructed(each, UnsavedFields::mayBeCache));
         if (constructedImage != null) {
@@ -154,20 +168,40 @@ final class ConstructedState {
         }
     }
 
-    // ---- warning about caches that are never reset
+    // ---- caches that no reset would reach
 
-    /** Names the fields of a new object and its parts that keep a mutable object. */
-    static void reportNeverReset(Object constructed, Consumer<String> to) {
-        if (!hasAfterRecovery(constructed.getClass())) {
-            report(allParts(constructed), to);
-        }
+    private interface CacheVisitor {
+        void visit(Object holder, Field field, Object value);
     }
 
-    private static void report(Set<Object> parts, Consumer<String> to) {
-        for (Object each : parts) {
-            UnsavedFields fields = UnsavedFields.of(each.getClass());
-            if (fields.mayHaveCache() && !hasAfterRecovery(each.getClass())) {
-                fields.reportMutable(each, parts::contains, field -> to.accept(UnsavedFields.name(field)));
+    /** Rejects a new object if a transient field holds a mutable object that is no index. */
+    static void checkCaches(Object constructed) {
+        forEachMutableCache(constructed, (holder, field, value) -> {
+            boolean isEmpty =
+                    (value instanceof TrackedCollection || value.getClass().getClassLoader() == null)
+                            && (value instanceof Map<?, ?> map
+                                    ? map.isEmpty()
+                                    : value instanceof Collection<?> all && all.isEmpty());
+            if (!isEmpty || !AfterRecoveryStep.of(holder.getClass()).uses(field)) {
+                throw new RefusedCallException(UnsavedFields.name(field) + " is transient, and would keep its contents"
+                        + " when another process changes the object; create a cache at its first use, in a field"
+                        + " without an initializer, or fill an empty collection of the JDK in an @AfterRecovery"
+                        + " method of its class, or mark the field @Ephemeral if it does not depend on the state");
+            }
+        });
+    }
+
+    /** Visits the mutable objects in the transient fields of the kept parts. A reload replaces all other parts. */
+    private static void forEachMutableCache(Object constructed, CacheVisitor to) {
+        Set<Object> parts = null;
+        for (Object holder : keptParts(constructed)) {
+            UnsavedFields fields = UnsavedFields.of(holder.getClass());
+            if (fields.mayHaveCache()) {
+                parts = parts == null ? allParts(constructed) : parts;
+                fields.reportMutable(
+                        holder,
+                        parts::contains,
+                        field -> to.visit(holder, field, Objects.requireNonNull(Instances.get(field, holder))));
             }
         }
     }
@@ -181,6 +215,10 @@ final class ConstructedState {
 
     /** Returns the object, and the parts that a reload fills in place: those that it reaches through final fields. */
     Set<Object> keptParts() {
+        return keptParts(self);
+    }
+
+    private static Set<Object> keptParts(Object self) {
         Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> toVisit = new ArrayDeque<>();
         for (Object next = self; next != null; next = toVisit.poll()) {

@@ -6,6 +6,8 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.durable.changes.ForeignChanges;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
+import dev.reknit.runtime.durable.commit.PossibleOwners;
+import dev.reknit.runtime.encoding.write.Elements;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.event.StoreCode;
@@ -95,7 +97,11 @@ final class ExactParts {
     }
 
     private void check(Object part) {
-        if (isInitialized && !state().object().isLocked() && !copy.hasEnded() && mayHave(part)) {
+        if (isInitialized
+                && !state().object().isLocked()
+                && !copy.hasEnded()
+                && !PossibleOwners.isInLocked(part)
+                && mayHave(part)) {
             throw refusal(part);
         }
     }
@@ -162,7 +168,11 @@ final class ExactParts {
         } else if (!isLarge) {
             isLarge = !changes.audit(copy.self, MAX_AUDIT_WORK);
         }
-        if (isLarge && result != null && state().table().isKnown(result)) {
+        // Listing the elements of a larger collection would use up the budget before any of them is compared.
+        if (isLarge
+                && result != null
+                && Elements.count(result) < MAX_AUDIT_WORK / 8
+                && state().table().isKnown(result)) {
             boolean _ = changes.audit(result, MAX_AUDIT_WORK);
         }
         return edits;

@@ -2,6 +2,8 @@ package dev.reknit.runtime.durable.shared;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.changes.CommitView;
+import dev.reknit.runtime.durable.changes.DroppedParts;
 import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.shared.VersionedStore.CommitUnknownException;
@@ -114,7 +116,7 @@ final class SharedCall implements CrossProcessLock.Completion {
 
     /**
      * Rejects a change to a part that another process has removed or replaced, since it would not be saved. The caller
-     * may have kept such a part from before an update. There are two kinds:
+     * may have kept such a part from before an update. Besides the {@link DroppedParts} of a catching up, there are two kinds:
      *
      * <ul>
      *   <li>A woven part is an <i>orphan</i>: its mark shows that no object tracks it any longer.
@@ -125,10 +127,21 @@ final class SharedCall implements CrossProcessLock.Completion {
      */
     @Override
     public void beforeCommit(UndoLog log, int from) {
-        if (!hasUpdatedObject) {
+        if (!hasUpdatedObject && DroppedParts.isEmpty()) {
             return;
         }
         List<Object> written = WrittenObjects.since(log, from);
+        if (written.stream().anyMatch(DroppedParts::includes)) {
+            List<CommitView> locked = objects()
+                    .<CommitView>map(each -> each.copy().durable().unsaved())
+                    .toList();
+            if (DroppedParts.firstRemoved(written, locked, log) instanceof Object removed) {
+                throw outdatedPart(removed);
+            }
+        }
+        if (!hasUpdatedObject) {
+            return;
+        }
         boolean rejectsReplaced = written.stream().anyMatch(this::wasReplaced) && mayHoldSuccessor(log, from);
         for (Object part : written) {
             boolean isOutdated = ChangeTracker.isOrphan(part) || (rejectsReplaced && wasReplaced(part));

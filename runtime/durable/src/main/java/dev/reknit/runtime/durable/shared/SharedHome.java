@@ -210,8 +210,9 @@ public final class SharedHome extends StoreHome implements ViewContributor {
     private @Nullable Identity admitCopy(NewObject object, VersionedStore versioned) {
         DurableClass type = object.type();
         MovableClasses.guard(type.type());
-        if (checkedForCaches.add(object.identity().name())) {
-            ConstructedState.reportNeverReset(object.self(), this::reportNotReset);
+        if (!checkedForCaches.contains(object.identity().name())) {
+            ConstructedState.checkCaches(object.self());
+            checkedForCaches.add(object.identity().name());
         }
         checkOpen(object.identity());
         Subject subject = new Subject(
@@ -248,13 +249,6 @@ public final class SharedHome extends StoreHome implements ViewContributor {
             });
             return isRegistered ? null : identity;
         });
-    }
-
-    /** Warns once about a transient field that may hold a stale cache. */
-    void reportNotReset(String field) {
-        if (monitoring.subjects().add(List.of(StoreCode.SHARED_FIELD_NOT_RESET, field))) {
-            environment.publish(StoreCode.SHARED_FIELD_NOT_RESET.at(store, field));
-        }
     }
 
     /** Opens the store of an image: one object's files in memory. The holder of the row lock writes checkpoints. */

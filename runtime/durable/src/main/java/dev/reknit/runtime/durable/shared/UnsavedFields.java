@@ -19,6 +19,9 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -158,6 +161,7 @@ final class UnsavedFields {
             if (value != null
                     && !CopyRules.isStable(value) // Also excludes immutable objects that are compared by identity.
                     && !ResultKinds.isValue(value, holder)
+                    && !(value instanceof Lock || value instanceof ReadWriteLock || value instanceof Condition)
                     && !isPart.test(value)) {
                 to.accept(field);
             }

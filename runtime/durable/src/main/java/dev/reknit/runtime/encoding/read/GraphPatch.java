@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the graph's lock.
  */
 public final class GraphPatch {
+    /** Receives the target of each reference that a patch has removed. */
+    final Consumer<Object> onDropped;
+
     private final ObjectTable table;
     private final StateTypes types;
     private final Object root;
@@ -66,7 +69,14 @@ public final class GraphPatch {
      *
      * @param independent the classes whose unsaved fields do not depend on the state
      */
-    public GraphPatch(ObjectTable table, StateTypes types, Object root, InstanceLock lock, Set<Class<?>> independent) {
+    public GraphPatch(
+            ObjectTable table,
+            StateTypes types,
+            Object root,
+            InstanceLock lock,
+            Set<Class<?>> independent,
+            Consumer<Object> onDropped) {
+        this.onDropped = onDropped;
         this.table = table;
         this.types = types;
         this.root = root;

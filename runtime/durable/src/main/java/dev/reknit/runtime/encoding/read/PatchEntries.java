@@ -28,10 +28,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +69,9 @@ final class PatchEntries {
     private final ReturnedCollections returned;
     /** Receives each object that is changed or created. */
     private final Consumer<Object> onChanged;
+
+    /** The targets of the references that the entries remove. */
+    private final List<@Nullable Object> dropped = new ArrayList<>(0);
 
     /** Set by {@link #targetOfChanges} if a collection is copied, because a caller may be iterating over it. */
     private boolean copiesCollection;
@@ -146,6 +153,7 @@ final class PatchEntries {
             throw declined("objects that differ from their stored form");
         }
         register(wholeCount);
+        dropped.stream().filter(each -> each != null).forEach(patch.onDropped);
     }
 
     /**
@@ -272,6 +280,14 @@ final class PatchEntries {
     // ---- step 3: changing them
 
     private void changeLiveObjects(int wholeCount) {
+        // The entries of these objects do not name the references that they remove.
+        List<Object> compared = new ArrayList<>();
+        IntStream.range(0, wholeCount).filter(this::isRefilled).forEach(slot -> compared.add(slots.objects[slot]));
+        changes.stream()
+                .filter(each -> each.kind == EditEntries.FIELDS || each.splices != null)
+                .forEach(each -> compared.add(each.object));
+        Set<Object> before = Collections.newSetFromMap(new IdentityHashMap<>());
+        compared.forEach(each -> table.trial().write(each, before::add));
         for (int slot = 0; slot < wholeCount; slot++) {
             if (isRefilled(slot)) {
                 loader.update(slot);
@@ -285,6 +301,8 @@ final class PatchEntries {
             patch.publish(returned, onChanged);
         }
         loader.finish();
+        compared.forEach(each -> table.trial().write(each, before::remove));
+        dropped.addAll(before);
     }
 
     /** Returns whether a whole object is the new state of an existing mutable one. */
@@ -338,14 +356,18 @@ final class PatchEntries {
             Object key = takeKey(collection);
             if (collection instanceof Map<?, ?> map) {
                 if (isPresent) {
-                    ((Map<@Nullable Object, @Nullable Object>) map).put(key, reader.takeReference());
+                    Object value = reader.takeReference();
+                    Object old = ((Map<@Nullable Object, @Nullable Object>) map).put(key, value);
+                    dropped.add(old == value ? null : old);
                 } else {
-                    map.remove(key);
+                    dropped.add(map.remove(key));
+                    dropped.add(key);
                 }
             } else if (isPresent) {
                 ((Collection<@Nullable Object>) collection).add(key);
             } else {
                 ((Collection<?>) collection).remove(key);
+                dropped.add(key);
             }
         }
     }
@@ -408,11 +430,13 @@ final class PatchEntries {
         }
         if (collection instanceof @Nullable Object[] array) {
             checkSameLength(added.size(), removed);
+            dropped.addAll(Arrays.asList(array).subList(index, index + removed));
             System.arraycopy(added.toArray(), 0, array, index, removed);
             return;
         }
 
         List<@Nullable Object> list = (List<@Nullable Object>) collection;
+        dropped.addAll(list.subList(index, index + removed));
         if (removed == 1 && added.size() == 1) {
             list.set(index, added.get(0));
         } else {

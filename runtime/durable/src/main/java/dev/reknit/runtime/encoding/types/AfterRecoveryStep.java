@@ -4,8 +4,10 @@ import dev.reknit.AfterRecovery;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ClassCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.DeclaredField;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -81,6 +83,19 @@ public final class AfterRecoveryStep {
 
     public static AfterRecoveryStep of(Class<?> type) {
         return ALL.get(type);
+    }
+
+    /** Returns whether the {@link AfterRecovery} methods use a field. Without class files, any such method counts. */
+    public boolean uses(Field field) {
+        try {
+            return hasCallbacks()
+                    && ClassCode.fieldsUsedBy(
+                                    field.getDeclaringClass(),
+                                    callbacks.stream().map(Method::getName).toList())
+                            .contains(field.getName());
+        } catch (IOException noClassFile) { // As in a native image.
+            return true;
+        }
     }
 
     /** Returns whether the class has {@link AfterRecovery} methods. */

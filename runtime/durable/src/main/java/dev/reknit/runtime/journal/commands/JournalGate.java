@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
 import java.lang.invoke.MethodHandles;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -171,6 +172,7 @@ public final class JournalGate {
         JournaledMethod method = method(journal.methods());
         if (log.transaction() != null) {
             journal.log().checkOpen(method); // The atomic unit commits the changes.
+            owner.calledIn(Objects.requireNonNull(log.transaction()));
             return new JournaledCall(scope);
         }
         EffectLogging effects = owner.effects();

@@ -89,4 +89,7 @@ public interface JournalOwner extends StateOwner {
     static @Nullable JournalOwner of(Object object) {
         return InstanceLock.of(object).listener() instanceof JournalOwner owner && owner.isOf(object) ? owner : null;
     }
+
+    /** Notes a journaled call within a transaction, which creates the object even without a change. */
+    default void calledIn(Object unit) {}
 }

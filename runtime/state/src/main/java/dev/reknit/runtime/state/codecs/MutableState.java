@@ -1,10 +1,13 @@
 package dev.reknit.runtime.state.codecs;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.OwnsState;
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Tracked;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -54,20 +57,40 @@ public final class MutableState {
 
     /** Returns whether an object has a non-final state field, or its final fields lead to a mutable object. */
     public static boolean isIn(Object start) {
+        return isIn(start, /* skipsServices= */ false);
+    }
+
+    /** Like {@link #isIn}, without the objects that a call either leaves alone, or is refused for using. */
+    public static boolean isRestoredIn(Object start) {
+        return isIn(start, /* skipsServices= */ true);
+    }
+
+    private static boolean isIn(Object start, boolean skipsServices) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> toVisit = new ArrayDeque<>(List.of(start));
+        boolean skips = skipsServices;
         while (!toVisit.isEmpty()) {
-            List<@Nullable Object> contents = contentsIfImmutable(toVisit.remove());
+            Object holder = toVisit.remove();
+            List<@Nullable Object> contents = contentsIfImmutable(holder);
             if (contents == null) {
                 return true;
             }
+            skips &= !ownsAny(holder.getClass());
             for (Object each : contents) {
-                if (each != null && !InstanceLock.isDurable(each) && seen.add(each)) {
+                if (each != null && !InstanceLock.isDurable(each) && !(skips && isService(each)) && seen.add(each)) {
                     toVisit.add(each);
                 }
             }
         }
         return false;
+    }
+
+    /** The caches, and the concurrent classes of the JDK, are data without a declaration. */
+    private static boolean isService(Object object) {
+        Class<?> type = object.getClass();
+        return !(object instanceof Tracked)
+                && !TypeRules.isJdk(type)
+                && (Host.isComponent(object) || (!CacheCodec.covers(type) && ThreadSafety.isThreadSafe(object)));
     }
 
     /** Returns whether the objects of a class are collections or maps that keep their elements for ever. */
@@ -156,5 +179,12 @@ public final class MutableState {
                 || type == String.class
                 || type.isAnnotationPresent(Checkpointed.class);
         return !(Modifier.isFinal(field.getModifiers()) && isConstant);
+    }
+
+    private static boolean ownsAny(Class<?> type) {
+        return type.isAnnotationPresent(OwnsState.class)
+                || (!TypeRules.isJdk(type)
+                        && FIELDS.get(type).orElse(List.of()).stream()
+                                .anyMatch(each -> each.isAnnotationPresent(OwnsState.class)));
     }
 }

@@ -243,7 +243,7 @@ class ReadBarriersTest {
         protected void expose(Marked holder, Object part) {}
 
         @Override
-        protected void use(Object part, Object owner) {}
+        protected void use(Object part) {}
 
         @Override
         protected boolean hasRead(InstanceLock lock) {

@@ -3,12 +3,15 @@ package dev.reknit.runtime.durable.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.util.concurrent.RateLimiter;
 import dev.reknit.Atomic;
 import dev.reknit.AtomicConflictException;
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
+import dev.reknit.OwnsState;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -407,13 +410,13 @@ class AtomicIsolationTest {
     }
 
     @Test
-    void removedPart_neitherConflictsWithItsFormerOwnerNorLocksIt() {
+    void removedPart_isChangedUnderTheLockOfItsLastOwner() {
         Ticket removed = seat.takeSpare();
 
         atomically(() -> {
             assertThat(removed.isFree()).isTrue();
             removed.sell();
-            meanwhile(seat::sell);
+            assertThat(InstanceLock.of(seat).isHeldByCurrentThread()).isTrue();
         });
 
         assertThat(removed.buyers).isOne();
@@ -522,6 +525,31 @@ class AtomicIsolationTest {
                 }))
                 .isFalse();
         assertThat(List.of(seat.sales, other.sales)).containsOnly(1);
+    }
+
+    static final class Gateway {
+        private final Object client = RateLimiter.create(1);
+
+        @Override
+        public String toString() {
+            return client.toString();
+        }
+    }
+
+    static final class Counts {
+        @OwnsState
+        private final Object counts = ConcurrentHashMultiset.create();
+
+        @Override
+        public String toString() {
+            return counts.toString();
+        }
+    }
+
+    @Test
+    void serviceWhoseBeanHasAClient_isNotLocked_unlessThatIsDeclaredAsData() {
+        assertThat(new Bookings(new Gateway()).isLockedDuring(seat::sell)).isFalse();
+        assertThat(new Bookings(new Counts()).isLockedDuring(seat::sell)).isTrue();
     }
 
     @Test
