@@ -37,6 +37,12 @@
             <version>${errorprone.version}</version>
             <scope>provided</scope>
         </dependency>
+        <!-- Whatever runs the user's tests brings it. -->
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>provided</scope>
+        </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>

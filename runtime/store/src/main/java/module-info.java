@@ -5,6 +5,7 @@ module dev.reknit.store {
     requires static com.github.luben.zstd_jni;
     requires static com.google.errorprone.annotations;
     requires static org.jspecify;
+    requires static org.junit.platform.launcher;
 
     exports dev.reknit.runtime.store;
     exports dev.reknit.runtime.store.internal to

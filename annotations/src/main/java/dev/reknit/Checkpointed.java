@@ -186,7 +186,7 @@ public @interface Checkpointed {
     JournalMode journal() default JournalMode.AUTO;
 
     /** On a class that logs {@linkplain JournalMode#CALLS calls}: the action when a replayed call diverges. */
-    OnDivergence onDivergence() default OnDivergence.LOG;
+    OnDivergence onDivergence() default OnDivergence.REFUSE;
 
     /**
      * A value for {@link #interval()} that computes the interval as sqrt(2 · cost · MTBF), following Young (CACM 1974)

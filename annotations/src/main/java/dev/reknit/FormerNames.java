@@ -17,8 +17,8 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>Without this annotation, recovery rejects a class that has lost a stored field and gained one of a similar type,
- * and a new durable class that resembles a stored one that is gone.
+ * <p>Without this annotation, recovery rejects a class that has lost a stored field and gained another, and a new
+ * durable class beside stored objects whose class is gone.
  *
  * <p>The class may be in any module of the project, and no field has to declare it.
  *

@@ -1,5 +1,6 @@
 package dev.reknit.cli.command;
 
+import dev.reknit.cli.copy.SharedBackups;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.location.ClusterFiles;
@@ -27,10 +28,10 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -139,26 +140,17 @@ public final class BackupCommand implements Callable<Integer> {
         if (path != null) {
             warnOfExclusionsThroughLink(path);
         }
-        Collection<StoreLocation> objects = place.objects().values();
-        Collection<StoreLocation> sources = objects.isEmpty() ? List.of(place) : objects;
         if (existing) {
             arguments.openToRead(target).close();
         }
         KnownRepositories known = new KnownRepositories(
                 path == null ? place.toString() : path.toRealPath().toString(), target);
         if (dryRun) {
-            preview(sources, retention, known.id());
+            preview(place, retention, known.id());
             return 0;
         }
-        try (BackupRepository backups = arguments.create(target, known.id()).labelSources(label);
-                WorkProgress progress = WorkProgress.onTerminal(spec.commandLine(), json || objects.isEmpty())) {
-            Runnable counted = progress.counting("backed up", objects.size());
-            for (StoreLocation each : sources) {
-                progress.beforeOutput();
-                backUp(backups, each, retention);
-                counted.run();
-            }
-            progress.erase();
+        try (BackupRepository backups = arguments.create(target, known.id()).labelSources(label)) {
+            backUp(backups, place, retention);
             if (!known.remember(backups.id()) && !existing && !json) {
                 spec.commandLine()
                         .getOut()
@@ -204,7 +196,7 @@ public final class BackupCommand implements Callable<Integer> {
                             : progress.andThen(new Throttle(() -> (long) maxRate << 20, SystemTime.INSTANCE)),
                     problems::add);
             backup = place.pathIfAny() == null
-                    ? backUpStore(backups, place, options)
+                    ? withFiles(place, progress, store -> backups.backUpStore(store, options))
                     : backups.backUp(place.path(), options);
         }
         int deleted = 0;
@@ -218,25 +210,27 @@ public final class BackupCommand implements Callable<Integer> {
         report(backup, deleted, System.nanoTime() - begun);
     }
 
-    private static Backup backUpStore(BackupRepository backups, StoreLocation place, BackupOptions options)
+    /** Applies a function to the files of a store in a database. */
+    private <T> T withFiles(StoreLocation place, WorkProgress progress, Function<Folder, T> function)
             throws IOException {
+        if (place.isShared()) {
+            return new SharedBackups(place, arguments.keys(), progress).withCopy(/* isEmpty= */ dryRun, function);
+        }
         try (Folder store = place.openToRead()) {
-            return backups.backUpStore(store, options);
+            return function.apply(store);
         }
     }
 
-    private void preview(Collection<StoreLocation> sources, @Nullable Retention retention, String knownId)
-            throws IOException {
-        List<Backup> expiring = new ArrayList<>();
+    private void preview(StoreLocation place, @Nullable Retention retention, String knownId) throws IOException {
+        List<Backup> expiring;
         try (BackupRepository backups =
-                BackupRepository.open(target.read(""), RepositoryArguments.orNone(arguments.keys()))) {
+                        BackupRepository.open(target.read(""), RepositoryArguments.orNone(arguments.keys()));
+                WorkProgress progress = WorkProgress.of(spec.commandLine(), json)) {
             backups.labelSources(label).expect(knownId);
-            for (StoreLocation each : sources) {
-                try (Folder database = each.pathIfAny() == null ? each.openToRead() : null) {
-                    String own = database == null ? backups.sourceOf(each.path()) : backups.sourceOf(database);
-                    expiring.addAll(retention == null ? List.of() : backups.expiring(retention, own));
-                }
-            }
+            String own = place.pathIfAny() == null
+                    ? withFiles(place, progress, backups::sourceOf)
+                    : backups.sourceOf(place.path());
+            expiring = retention == null ? List.of() : backups.expiring(retention, own);
         }
         PrintWriter out = spec.commandLine().getOut();
         if (json) {

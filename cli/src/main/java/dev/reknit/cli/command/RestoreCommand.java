@@ -1,5 +1,6 @@
 package dev.reknit.cli.command;
 
+import dev.reknit.cli.copy.SharedBackups;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.exit.ExitCode;
 import dev.reknit.cli.inspect.Checkpoint;
@@ -115,6 +116,9 @@ public final class RestoreCommand extends RepositoryCommand {
     private final List<String> changes = new ArrayList<>();
     private final long begun = System.nanoTime();
 
+    /** Whether the backups are those of a whole shared store. */
+    private boolean isShared;
+
     @Override
     public Integer call() throws IOException {
         if (verify == (to != null)) {
@@ -147,7 +151,9 @@ public final class RestoreCommand extends RepositoryCommand {
     private void restore(BackupRepository backups, StoreLocation place, WorkProgress progress) throws IOException {
         List<Backup> all = choice.candidates(backups);
         Backup newest = all.getLast();
-        PointInTime moment = choice.moment();
+        isShared = backups.isOfSharedStore(newest);
+        checkDestination(place);
+        PointInTime moment = moment();
         if (replace || continues || site != null) {
             choice.refuseFuture(newest);
         }
@@ -200,6 +206,43 @@ public final class RestoreCommand extends RepositoryCommand {
         if (!replaced.kept().isEmpty()) {
             facts.put("kept", replaced.kept());
         }
+    }
+
+    /** The backups of a shared store have no journal between them, so a time only selects one of them. */
+    private @Nullable PointInTime moment() {
+        return isShared ? null : choice.moment();
+    }
+
+    private boolean createsSharedStore(StoreLocation place) {
+        return isShared && path.isEmpty() && place.pathIfAny() == null;
+    }
+
+    private void checkDestination(StoreLocation place) {
+        PointInTime at = choice.moment();
+        if (isShared && (continues || site != null || (at != null && at.position() != Long.MAX_VALUE))) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "A shared store has no site and no positions; omit --continue, --site and a position");
+        }
+        if (replace && createsSharedStore(place)) {
+            throw new CannotException("A shared store is not replaced. Omit --replace, and name a new database, or a"
+                    + " new store as in URL#NAME.");
+        }
+        if (place.lacksSharedStore()) {
+            throw new CannotException(place + " is an object of a shared store that this database does not have."
+                    + " Start the application on that database once, or restore a backup of the whole store.");
+        }
+    }
+
+    /** Restores into a temporary folder, and converts that. */
+    private StoreRestoration.Done restoreShared(
+            StoreRestoration restoration, StoreLocation place, WorkProgress progress) throws IOException {
+        List<StoreRestoration.Done> done = new ArrayList<>(1);
+        Scratch.with(scratch -> {
+            done.add(restoration.run(new StoreLocation(scratch), progress));
+            new SharedBackups(place, arguments.keys(), progress).createFrom(scratch);
+        });
+        return done.getFirst();
     }
 
     /** The newest backup at a site is usually older than the store that was shipped there. */
@@ -264,11 +307,11 @@ public final class RestoreCommand extends RepositoryCommand {
         if (continues && !path.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--continue is for a whole store; omit the object");
         }
-        Backup backup = choice.moment() == null ? sound(backups, all) : all.getLast();
+        Backup backup = moment() == null ? sound(backups, all) : all.getLast();
         StoreRestoration restoration = new StoreRestoration(
                 restore,
                 backup,
-                choice.moment(),
+                moment(),
                 path.isEmpty() ? null : each -> CheckpointCommand.isMeant(each.toString(), path, key),
                 arguments.keys());
         Path folder = place.pathIfAny();
@@ -287,7 +330,9 @@ public final class RestoreCommand extends RepositoryCommand {
                 backup,
                 dryRun
                         ? restoration.rehearse(place, replace, progress, changes::add)
-                        : restoration.run(place, progress));
+                        : createsSharedStore(place)
+                                ? restoreShared(restoration, place, progress)
+                                : restoration.run(place, progress));
 
         if (folder == null || choice.before(all).isEmpty()) {
             if (hasOthers) {
@@ -312,7 +357,7 @@ public final class RestoreCommand extends RepositoryCommand {
                 && backups.files(beside, "").get(0).path().isEmpty()) {
             backups.restoreBesideStore(beside, folder, false); // Restores the owner and permissions of the folder.
         }
-        if (choice.moment() == null || !chosen.hasDamagedStore()) {
+        if (moment() == null || !chosen.hasDamagedStore()) {
             warnOfMissed(chosen);
         }
         if (hasOthers && !beside.equals(chosen)) {

@@ -135,6 +135,11 @@ public record StoreLocation(Location location) {
         return sharedLocator().map(each -> each.object(text())).orElse(null);
     }
 
+    /** Returns whether this location names an object, as {@code URL#STORE/NAME} does, of a store that is not shared. */
+    public boolean lacksSharedStore() {
+        return sharedLocator().filter(each -> each.lacksStoreOfObject(text())).isPresent();
+    }
+
     /** Begins to read this {@linkplain #isShared shared} store as of one moment. */
     public SharedStoreLocator.Transaction readShared() {
         return sharedLocator().orElseThrow().read(text());

@@ -2,11 +2,13 @@ package dev.reknit.jdbc;
 
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.JdbcFolder;
+import dev.reknit.jdbc.folder.JdbcFolderView;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.sql.Durations;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.jdbc.transaction.SharedStoreTransactions;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.SharedStore;
@@ -78,7 +80,7 @@ public final class JdbcStoreProvider implements StoreProvider {
 
     @Override
     public @Nullable SharedStore share(StoreSettings settings) {
-        if (!settings.text(SHARED, "").equalsIgnoreCase("exact") && !settings.flag(SHARED, false)) {
+        if (!isShared(settings)) {
             return null;
         }
         FolderStoreSettings form = FolderStoreSettings.of(settings);
@@ -105,5 +107,17 @@ public final class JdbcStoreProvider implements StoreProvider {
             throw settings.refused(word, "allowed: 1s to 1h");
         }
         return duration.toMillis();
+    }
+
+    @Override
+    public boolean isShared(StoreSettings settings) {
+        return settings.text(SHARED, "").equalsIgnoreCase("exact") || settings.flag(SHARED, false);
+    }
+
+    @Override
+    public @Nullable Folder readIfExists(StoreSettings settings) {
+        return !isShared(settings) && exists(settings)
+                ? JdbcFolderView.of(connect(settings, millis(settings, LEASE, Durations.LEASE)), name(settings))
+                : null;
     }
 }

@@ -15,8 +15,8 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.Engines;
+import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.execution.WorkflowVersion;
 import dev.reknit.workflow.internal.store.RunStore;
 import io.opentelemetry.api.baggage.Baggage;
 import io.opentelemetry.api.trace.Span;
@@ -296,7 +296,7 @@ class RunTracesTest {
         store().inbox().send(new RunStore.Message(new UUID(2, 2), "approval", "k", "vote", now, now + keep, vote));
         store().begin(
                         new StoredRun("approval", "k", id, 1, RunState.WAITING, now, now, keep, 0, 0, false, ""),
-                        WorkflowVersion.startRecord(now, start));
+                        new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", start));
     }
 
     private static WorkflowRun approval() {

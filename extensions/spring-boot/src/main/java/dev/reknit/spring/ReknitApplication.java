@@ -80,6 +80,7 @@ public final class ReknitApplication
         StateArtifacts.check(context);
         TestStores testStores =
                 beans.containsBean(TestStores.BEAN) ? beans.getBean(TestStores.BEAN, TestStores.class) : null;
+        TestStores.recognizeSettingsIn(context.getEnvironment());
         if (testStores != null || beans.containsBeanDefinition(WeavingCheck.BEAN)) {
             lifecycle = new ContextLifecycle(context, testStores, this::activate);
         }

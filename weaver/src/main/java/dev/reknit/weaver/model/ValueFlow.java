@@ -31,6 +31,7 @@ public final class ValueFlow extends MethodVisitor {
 
     private final Use method;
     private final List<Value> values = new ArrayList<>();
+    private final List<Value> compared = new ArrayList<>();
     private final Map<Integer, Value> parameters = new HashMap<>();
 
     /** The variables by their slots, and the operand stack by the complements of its indices. */
@@ -136,6 +137,11 @@ public final class ValueFlow extends MethodVisitor {
     /** Returns the instructions that name a member or a class, store into an array, or return a reference. */
     public List<Value> values() {
         return values;
+    }
+
+    /** Returns the values that the method may compare by {@code ==} or {@code !=}. */
+    public List<Value> compared() {
+        return Value.throughMerges(compared, each -> each.operands);
     }
 
     /** Returns the parameter in a slot; null if the method has fewer slots. */
@@ -275,7 +281,11 @@ public final class ValueFlow extends MethodVisitor {
     public void visitJumpInsn(int opcode, Label target) {
         boolean compares = opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ACMPNE;
         fallsThrough = opcode != Opcodes.GOTO;
-        compute(opcode, !fallsThrough ? 0 : compares ? 2 : 1, 0);
+        if (opcode == Opcodes.IF_ACMPEQ || opcode == Opcodes.IF_ACMPNE) {
+            compared.addAll(pop(2));
+        } else {
+            compute(opcode, !fallsThrough ? 0 : compares ? 2 : 1, 0);
+        }
         flowTo(target, /* withStack= */ true);
     }
 

@@ -157,6 +157,10 @@ final class Barriers extends Operands {
         } else if (parts.keepsArguments(body.name(), body.descriptor())) {
             emit.reportArgument(local, "unrestored");
         }
+        if (Set.of("java/util/List", "java/util/Collection", "java/lang/Iterable")
+                .contains(parameter.getInternalName())) {
+            emit.reportArgument(local, "collection");
+        }
         if (!body.isStatic() && parts.includes(parameter)) {
             emit.reportArgument(local, "possiblePart");
         }

@@ -52,6 +52,11 @@ public final class JdbcSharedStoreLocator implements SharedStoreLocator {
     }
 
     @Override
+    public boolean lacksStoreOfObject(String place) {
+        return new StoreUrl(place).name().contains("/") && object(place) == null;
+    }
+
+    @Override
     public @Nullable Member object(String place) {
         String name = new StoreUrl(place).name();
         ObjectName object = name.contains("/") ? ObjectName.parse(name) : null;

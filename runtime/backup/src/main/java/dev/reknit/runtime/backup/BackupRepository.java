@@ -317,6 +317,15 @@ public final class BackupRepository implements AutoCloseable {
                         .name());
     }
 
+    /**
+     * Returns whether a backup has a whole shared store.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public boolean isOfSharedStore(Backup backup) {
+        return catalog().stores(backup.source()).stream().anyMatch(Manifest.StorePart::isOfSharedStore);
+    }
+
     /** Names a backup, so that retention keeps it. */
     public Backup name(Backup backup, String name) {
         return operation("name backup " + backup.number(), () -> {

@@ -64,6 +64,11 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
 
     /** One store of a backup, wherever in the source it lies. */
     record StorePart(Backup backup, Manifest manifest, Origin.StoreMark mark) {
+        /** Returns whether the files are a copy of a shared store, whose journal continues no other backup. */
+        boolean isOfSharedStore() {
+            return StoreLayout.OF_SHARED_STORE.equals(info().copyId());
+        }
+
         /**
          * Returns its place in the store's history. The copy id is empty for the original store, and null if an earlier
          * release has not recorded it. The source id may then still show that the backup is of the original.

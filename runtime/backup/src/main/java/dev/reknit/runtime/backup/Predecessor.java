@@ -7,12 +7,15 @@ import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the backups of a store that was at a location. A store that does not exist yet has no id, so the location is
- * the only sign that it would take the place of another.
+ * Finds the backups of a store whose place a new store may be taking. A store that does not exist yet has no id, so that
+ * is any store of the repository that the application does not have.
  *
  * @hidden Internal; not part of the API.
  */
@@ -20,29 +23,47 @@ public final class Predecessor {
     private Predecessor() {}
 
     /**
-     * Returns the newest backup of a store at a location; null if there is none.
+     * The newest backups of the stores that a new store may succeed.
+     *
+     * @param here of a store at the same location; null if there is none
+     */
+    public record Found(@Nullable Backup here, List<Backup> elsewhere) {}
+
+    /**
+     * Returns the newest backup of a store at a location. If there is none, returns the newest backup of each other store
+     * that is not known to have a reader.
      *
      * @param location the absolute path of a folder, which need not exist, or the place of a store in a database
      * @param isPerHost whether the backups from other hosts are those of other stores
+     * @param inUse the ids of the application's other stores
      * @throws IOException also if there is none but a manifest is damaged or lost, since its store is then unknown
      */
-    public static @Nullable Backup newestBackup(
-            Folder repository, @Nullable KeyProvider keys, String location, boolean isPerHost) throws IOException {
+    public static Found newestBackups(
+            Folder repository, @Nullable KeyProvider keys, String location, boolean isPerHost, Set<Long> inUse)
+            throws IOException {
         String path = recorded(location);
         List<String> ownHost = List.of("", SharedFiles.thisHost()); // Backups of early releases name no host.
         Catalog catalog = new Catalog(repository, keys);
-        Backup newest = catalog.regular()
+        List<Manifest.StorePart> all = catalog.regular()
                 .filter(each -> !isPerHost || ownHost.contains(each.origin().host()))
                 .flatMap(Manifest::stores)
-                .filter(each -> wasAt(each, path))
-                .map(Manifest.StorePart::backup)
-                .reduce((one, later) -> later)
-                .orElse(null);
-        if (newest == null && !catalog.damaged().isEmpty()) {
+                .toList();
+        Backup here = null;
+        Map<String, Backup> elsewhere = new TreeMap<>();
+        for (Manifest.StorePart each : all) {
+            if (wasAt(each, path)) {
+                here = each.backup();
+            } else if (inUse.contains(each.mark().id())) {
+                elsewhere.remove(each.backup().source());
+            } else if (each.mark().isSourceItself() && !each.isOfSharedStore()) {
+                elsewhere.put(each.backup().source(), each.backup());
+            }
+        }
+        if (here == null && !catalog.damaged().isEmpty()) {
             throw new IOException("the backups " + catalog.damaged().keySet()
                     + " are damaged; if no store needs them, delete them with reknit forget");
         }
-        return newest;
+        return new Found(here, List.copyOf(elsewhere.values()));
     }
 
     /** Returns a location as {@link Sources#location} will record it once the store exists. */

@@ -109,6 +109,9 @@ final class Sources {
             return label.isEmpty() ? "host " + SharedFiles.thisHost() : "label " + label;
         }
         String copy = StoreLayout.copyId(store);
+        if (copy.equals(StoreLayout.OF_SHARED_STORE)) {
+            return "shared store " + label; // Each of its copies has another store id.
+        }
         return (label.isEmpty() ? "store " + StoreLayout.id(store) : "label " + label)
                 + (copy.isEmpty() ? "" : " copy " + copy);
     }

@@ -56,6 +56,16 @@ final class StoreHistory {
      */
     @Nullable
     Found find(Predicate<Backup> isBefore, Predicate<Backup> reaches) throws IOException {
+        if (oldestFirst.stream().anyMatch(Manifest.StorePart::isOfSharedStore)) {
+            for (Manifest.StorePart each : oldestFirst.reversed()) {
+                if (isBefore.test(each.backup())) {
+                    return reaches.test(each.backup())
+                            ? new Found(each.backup(), each.files(reader), each.files(reader))
+                            : null;
+                }
+            }
+            return null;
+        }
         Set<Long> triedBranches = new HashSet<>();
         for (Manifest.StorePart end : oldestFirst) {
             History branch = end.info().history();

@@ -177,24 +177,43 @@ public final class BackupSchedule {
         settings.flag(PER_HOST, false);
     }
 
-    /** Throws if the repository has backups of a store at the location where a new one is about to be created. */
-    public static void checkNew(StoreSettings own, String location) {
+    /** Throws if the repository has backups of a store whose place a new one may be about to take. */
+    public static void checkNew(StoreSettings own, String location, Stores stores) {
         StoreSettings settings = own.part(PART, WORDS);
         BackupTarget target = parseTarget(settings);
         String prefix = "reknit.store." + own.name() + "." + PART + ".";
         String refusal = "Store " + own.name() + " is not created in " + location + ": ";
-        Backup last;
+        Predecessor.Found found;
         try (Folder files = target.readIfExists()) {
-            last = files == null
-                    ? null
-                    : Predecessor.newestBackup(
-                            files, FolderStoreSettings.of(own).keys(), location, settings.flag(PER_HOST, false));
+            if (files == null) {
+                return;
+            }
+            found = Predecessor.newestBackups(
+                    files,
+                    FolderStoreSettings.of(own).keys(),
+                    location,
+                    settings.flag(PER_HOST, false),
+                    stores.neighbours(own.name(), own.loader()).ids());
         } catch (IOException | StoreException unreadable) {
             throw new StoreException(
                     refusal + target + " may have backups of a former store there, and cannot be read: "
                             + unreadable.getMessage() + ". Mount the store's volume, make the repository readable,"
                             + " or correct " + prefix + TO,
                     unreadable);
+        }
+        Set<String> accepted = stores.acceptedLosses(own.name(), own.loader());
+        List<String> unread = found.elsewhere().stream()
+                .map(Backup::source)
+                .filter(each -> !accepted.contains(each))
+                .toList();
+        Backup last = found.here();
+        if (last == null && !unread.isEmpty()) {
+            throw new StoreException(
+                    refusal + target + " has backups of " + String.join(", ", unread) + ", which this application does"
+                            + " not use. If the store was there, set reknit.store." + own.name() + ".folder or its URL"
+                            + " to that location, or move the store. To begin without that data, set reknit.store."
+                            + own.name() + ".acceptLoss = " + String.join(", ", unread),
+                    null);
         }
         if (last != null) {
             throw new StoreException(

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a test away from the application's folders, databases, clusters, backups and sites.
@@ -16,7 +17,33 @@ public final class TestSettings {
     /** The properties by which a test names the server of a store or of the locks. */
     private static final List<String> SERVERS = List.of(TYPE, "url", "dataSource", "members");
 
+    /** Recognizes the settings of a test among those of a framework. Null unless this JVM runs tests. */
+    private static volatile @Nullable Predicate<Setting> ofFramework;
+
     private TestSettings() {}
+
+    /** Notes that this JVM runs tests. */
+    public static void beginTests() {
+        if (ofFramework == null) {
+            ofFramework = _ -> false;
+        }
+    }
+
+    /** Returns whether this JVM runs tests. */
+    public static boolean areRunning() {
+        return ofFramework != null;
+    }
+
+    /** Tells the running tests which of a framework's settings they have made. */
+    public static void recognize(Predicate<Setting> isOfTest) {
+        ofFramework = isOfTest;
+    }
+
+    /** Returns whether a running test has made a setting. */
+    public static boolean isOfRunningTest(Setting setting) {
+        Predicate<Setting> framework = ofFramework;
+        return setting.isOfJvm() || (framework != null && framework.test(setting));
+    }
 
     /**
      * Returns the settings of a store or of the locks, by property, without the locations that the application has

@@ -111,11 +111,6 @@ public enum StoreCode implements Condition {
             "object field",
             "mark the final field that refers to it @Ephemeral if it is a service, or create the object in the"
                     + " constructor if it is state"),
-    RECOVERY_CLASS_UNCLAIMED(
-            WARN,
-            "stored objects belong to no @Checkpointed class",
-            "storedClass newClass",
-            "if the class was renamed or moved, add @FormerNames with the stored name before it saves anything"),
     RECOVERY_CLASS_NOT_WOVEN(
             ERROR, "stored class is not woven, its objects start empty and save nothing", "storedClass fix", ""),
     OUTBOX_DEAD_LETTER(

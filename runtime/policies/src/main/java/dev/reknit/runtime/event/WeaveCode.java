@@ -23,7 +23,6 @@ public enum WeaveCode implements Condition {
     WRITE_BY_REFLECTION("durable class writes fields by reflection"),
     STATE_MAY_HOLD_LAMBDA("state may hold a lambda, which cannot be saved"),
     STATE_ARGUMENT_OVERWRITTEN("recovery overwrites a constructor argument"),
-    STATE_CONSTANT_COPIED("constant is recovered as a copy"),
     STATE_CONSTANT_UNEQUAL("constant is recovered as a copy that does not equal it"),
     STATE_CONSTANT_MUTABLE("changes to a constant are not saved"),
     STATE_TRANSIENT_UNSET("transient fields are unset after recovery"),

@@ -239,7 +239,8 @@ public final class LeaseRegistry implements AutoCloseable {
         Map<String, LeaseStoreProvider> providers = new TreeMap<>();
         Services.of(LeaseStoreProvider.class, loader).forEach(each -> providers.putIfAbsent(each.type(), each));
         Map<String, Setting> configured = environment.configuration().named(PREFIX, words(loader), loader);
-        Predicate<Setting> isOwn = isOfTest;
+        boolean isInPlainTest = isOfTest == null && environment == Environment.system() && TestSettings.areRunning();
+        Predicate<Setting> isOwn = isInPlainTest ? TestSettings::isOfRunningTest : isOfTest;
         if (isOwn != null) {
             configured = TestSettings.of(configured, isOwn);
             // The type folder alone would select the application's locks in the home folder.

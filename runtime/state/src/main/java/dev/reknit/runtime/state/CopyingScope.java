@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.RandomAccess;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,9 @@ abstract class CopyingScope extends Scope {
                 copy(each);
             }
             copyArgumentsOwnedBy(each, arguments);
+            if (StateRoots.isEntity(each) || each instanceof RandomAccess) {
+                log.roots.addArgument(each);
+            }
             touchUnlocked(each);
             ReadLog.receiving(each, log);
             ReadLog.obtained(each, log);

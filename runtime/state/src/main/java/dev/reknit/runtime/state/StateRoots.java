@@ -5,6 +5,7 @@ import static dev.reknit.runtime.state.IdentitySets.newSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.RandomAccess;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public final class StateRoots {
 
     /** The arguments of nested calls that declare {@code arguments = false}. */
     private final ArrayList<Object> unrestored = new ArrayList<>(0);
+
+    /** The entities and lists that the calls have received as arguments, until a commit takes them. */
+    private final ArrayList<Object> arguments = new ArrayList<>(0);
 
     /** For each open scope, its first index in each of the two lists. */
     private int[] starts = new int[8];
@@ -49,7 +53,28 @@ public final class StateRoots {
     public static void argument(@Nullable Object argument, UndoLog log) {
         if (isEntity(argument)) {
             log.roots.add(argument);
+            log.roots.addArgument(argument);
         }
+    }
+
+    /** Called on entry to a checkpointed method, for a collection, whose elements the call may store. */
+    public static void collection(@Nullable Object argument, UndoLog log) {
+        if (argument instanceof RandomAccess) {
+            log.roots.addArgument(argument);
+        }
+    }
+
+    /** Notes an argument for the next commit, unless it has never been saved. */
+    void addArgument(Object argument) {
+        boolean mayBeSaved = argument instanceof List || (argument instanceof Marked part && part.reknit$mark() != 0);
+        if (mayBeSaved && (arguments.isEmpty() || arguments.getLast() != argument)) {
+            arguments.add(argument);
+        }
+    }
+
+    /** Returns the noted arguments. A commit empties the list. */
+    public static List<Object> arguments(UndoLog log) {
+        return log.roots.arguments;
     }
 
     /**
@@ -159,6 +184,7 @@ public final class StateRoots {
     void clear() {
         roots.clear();
         unrestored.clear();
+        arguments.clear();
         filteredEnd = 0;
         compactedFrom = MIN_COMPACTED;
     }

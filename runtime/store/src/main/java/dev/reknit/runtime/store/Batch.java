@@ -68,7 +68,11 @@ final class Batch {
         first = sequence;
         next = sequence;
         if (isOversized()) {
-            buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
+            try {
+                buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
+            } catch (OutOfMemoryError full) {
+                // The large buffer serves once more.
+            }
         }
         buffer.clear();
     }

@@ -38,6 +38,8 @@ public final class DiskFolder implements Folder {
     /** Whether the warning that the file system cannot fsync a folder has been published. */
     private final AtomicBoolean reportedWeakSync = new AtomicBoolean();
 
+    private volatile boolean waitsOutOutages;
+
     private DiskFolder(Path path, FolderLock lock) {
         this.path = path;
         this.lock = lock;
@@ -227,5 +229,14 @@ public final class DiskFolder implements Folder {
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
                 }
                 : new FileAttribute<?>[0];
+    }
+
+    /** Makes the log in this folder wait out a lack of space, descriptors or heap. A tool's log fails instead. */
+    void waitOutOutages() {
+        waitsOutOutages = true;
+    }
+
+    boolean waitsOutOutages() {
+        return waitsOutOutages;
     }
 }

@@ -89,8 +89,8 @@ final class FileCipher {
             RANDOM.nextBytes(nonces);
             nextNonce = 0;
         }
-        encrypt(records, at, nonces, nextNonce);
-        nextNonce += NONCE;
+        nextNonce += NONCE; // Also if the encryption fails, since no nonce may be used twice.
+        encrypt(records, at, nonces, nextNonce - NONCE);
     }
 
     private void encrypt(ByteBuffer records, int at, byte[] nonce, int nonceOffset) {
@@ -147,8 +147,8 @@ final class FileCipher {
     private void ensureCapacity(int bytes) {
         if (from.length < bytes) {
             int more = Math.max(bytes, 2 * from.length);
-            from = new byte[more];
             to = new byte[more];
+            from = new byte[more]; // Last, since its length stands for both.
         }
     }
 }

@@ -86,6 +86,11 @@ public final class FolderStoreProvider implements StoreProvider {
     }
 
     @Override
+    public @Nullable Folder readIfExists(StoreSettings settings) {
+        return exists(settings) ? StoreView.pin(new ReadOnlyFolder(folder(settings))) : null;
+    }
+
+    @Override
     public Store openToRead(StoreSettings settings, StoreException why) {
         try {
             return StoreView.of(

@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Log implements AutoCloseable {
     private final Folder folder;
 
-    /** The folder that the writer thread uses. For a remote folder, this is a view that waits out outages. */
-    private final Folder writerFolder;
+    private final Outages outages;
 
     private final LogSettings settings;
     private final long asyncDelayNanos;
@@ -65,6 +64,7 @@ public final class Log implements AutoCloseable {
     private Log(
             Folder folder,
             Folder writerFolder,
+            Outages outages,
             LogSettings settings,
             StoreEncryption secrets,
             LogRecovery.Recovered found,
@@ -74,7 +74,7 @@ public final class Log implements AutoCloseable {
         this.access = access;
         this.bounds = bounds;
         this.folder = folder;
-        this.writerFolder = writerFolder;
+        this.outages = outages;
         this.settings = settings;
         this.asyncDelayNanos = settings.delayNanos(Durability.ASYNC);
         this.secrets = secrets;
@@ -93,6 +93,7 @@ public final class Log implements AutoCloseable {
                 /* outage= */ () -> outage() != null);
         writer = new LogWriter(
                 writerFolder,
+                outages,
                 settings,
                 secrets,
                 found.id(),
@@ -107,14 +108,14 @@ public final class Log implements AutoCloseable {
                 });
         claimable = writer::isClaimable;
         writerThread = IoThread.create("reknit-log-writer " + folder, writer);
-        if (folder instanceof RemoteFolder remote && writerFolder instanceof ResumingFolder resuming) {
+        if (folder instanceof RemoteFolder remote) {
             remote.onFailure(writer::fail);
-            // From now on, the writer waits out an outage, and the waiting callers are woken to learn of it.
-            resuming.startWaiting(() -> {
-                waiters.wakeForOutage();
-                queue.wakeForOutage();
-            });
         }
+        // From now on, the writer waits out an outage, and the waiting callers are woken to learn of it.
+        outages.startWaiting(() -> {
+            waiters.wakeForOutage();
+            queue.wakeForOutage();
+        });
         writerThread.start();
     }
 
@@ -163,13 +164,14 @@ public final class Log implements AutoCloseable {
             int firstSegmentBytes) {
         try {
             StoreEncryption secrets = recordSelection.secrets();
-            Folder writerFolder = folder instanceof RemoteFolder remote ? new ResumingFolder(remote) : folder;
+            Outages outages = new Outages(folder);
+            Folder writerFolder = folder instanceof RemoteFolder remote ? new ResumingFolder(remote, outages) : folder;
             FolderAccess access = new FolderAccess(folder, secrets);
             JournalBounds.require(folder);
             LogRecovery.Recovered found = new LogRecovery(writerFolder, settings, secrets, access, firstSegmentBytes)
                     .recover(from, recordSelection);
             JournalBounds bounds = Segments.orClose(found.segment().file(), () -> JournalBounds.reset(folder));
-            return new Log(folder, writerFolder, settings, secrets, found, access, bounds, preparation);
+            return new Log(folder, writerFolder, outages, settings, secrets, found, access, bounds, preparation);
         } catch (IOException e) {
             throw new StoreException("Cannot open the journal in " + folder + ": " + IoErrorAdvice.on(e) + ".", e);
         }
@@ -266,7 +268,7 @@ public final class Log implements AutoCloseable {
     /** As {@link Store#outage}. */
     @Nullable
     String outage() {
-        return folder instanceof RemoteFolder remote ? remote.outage() : null;
+        return outages.current();
     }
 
     FolderAccess access() {
@@ -413,9 +415,7 @@ public final class Log implements AutoCloseable {
     /** Writes the pending records and closes the log. Idempotent; writes nothing if the log has failed. */
     @Override
     public void close() {
-        if (writerFolder instanceof ResumingFolder resuming) {
-            resuming.stopWaiting();
-        }
+        outages.stopWaiting();
         access.close();
         queue.close();
         boolean interrupted = false;

@@ -4,6 +4,9 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.StackReserve;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
@@ -34,6 +37,7 @@ final class LogWriter implements Runnable {
     private static final int MAX_DIRECT_BYTES = 32 << 10;
 
     private final Folder folder;
+    private final Outages outages;
     private final LogSettings settings;
     private final StoreEncryption secrets;
     /** The id of the log, which each segment has in its header. */
@@ -60,6 +64,11 @@ final class LogWriter implements Runnable {
     private boolean allowsDirectCommits;
     /** The preallocation of the next segment; null if none has been started. */
     private @Nullable FutureTask<DataFile> prepared;
+    // The progress in beginning the next segment, which an outage may interrupt after any step.
+    private @Nullable DataFile nextFile;
+    private @Nullable Segment nextSegment;
+    private boolean isNextNamed;
+
     /** The position of the last record that was written, which may not be durable yet. */
     private long lastWritten;
 
@@ -79,6 +88,7 @@ final class LogWriter implements Runnable {
      */
     LogWriter(
             Folder folder,
+            Outages outages,
             LogSettings settings,
             StoreEncryption secrets,
             long id,
@@ -89,6 +99,7 @@ final class LogWriter implements Runnable {
             Executor preparation,
             BiConsumer<Long, SegmentOffsets> onNewSegment) {
         this.folder = folder;
+        this.outages = outages;
         this.settings = settings;
         this.secrets = secrets;
         this.id = id;
@@ -172,12 +183,14 @@ final class LogWriter implements Runnable {
      * @return false if the disk has failed, or the caller had not finished preparing the records
      */
     private boolean takeOver(Batch batch, Throwable claimFailure) throws IOException {
-        if (claimFailure instanceof IOException || !segment.rewrite(batch)) {
+        long offset = segment.offsetOfBegun(batch);
+        if (claimFailure instanceof IOException || offset < 0) {
             return false;
         }
-        allowsDirectCommits = false;
+        // A lack of heap says nothing about the threads of later callers.
+        allowsDirectCommits &= claimFailure instanceof OutOfMemoryError;
         lastWritten = batch.written();
-        force();
+        writeDurably(offset, batch.rewind(), /* mayWait= */ true);
         acknowledge();
         return true;
     }
@@ -227,18 +240,34 @@ final class LogWriter implements Runnable {
     private void commit(Batch batch, boolean mayBeginSegment) throws IOException {
         batch.beginWriting();
         while (!batch.isWritten()) {
-            long writtenBefore = batch.written();
             // Write the records that fit. A requested new segment is treated as if this one were full.
             boolean endsSegment = mayBeginSegment && takeNewSegmentRequest();
-            segment.write(batch.cut(endsSegment ? 0 : segment.room()));
+            ByteBuffer records = batch.cut(endsSegment ? 0 : segment.room());
             lastWritten = batch.written();
-            if (lastWritten > writtenBefore) {
-                force();
+            if (records.hasRemaining()) {
+                writeDurably(segment.end(), records, /* mayWait= */ mayBeginSegment);
                 acknowledge();
             }
             if (!batch.isWritten()) {
-                segment = nextSegment(lastWritten + 1);
-                bounds.extendTo(lastWritten + 1);
+                beginSegment(lastWritten + 1);
+            }
+        }
+    }
+
+    /** Writes and fsyncs records. A lack of heap may have hidden a failed fsync, so both are then repeated. */
+    private void writeDurably(long offset, ByteBuffer records, boolean mayWait) throws IOException {
+        int from = records.position();
+        int to = records.limit();
+        while (true) {
+            try {
+                segment.write(offset, records.limit(to).position(from));
+                force();
+                outages.end();
+                return;
+            } catch (OutOfMemoryError full) {
+                if (!mayWait || !outages.await(full)) {
+                    throw full;
+                }
             }
         }
     }
@@ -278,7 +307,11 @@ final class LogWriter implements Runnable {
 
     private void prepareNext() {
         if (prepared == null && segment.isHalfFull()) {
-            prepared = prepare(/* reportsFailure= */ true);
+            try {
+                prepared = prepare(/* reportsFailure= */ true);
+            } catch (OutOfMemoryError full) {
+                // The next batch tries again.
+            }
         }
     }
 
@@ -300,28 +333,60 @@ final class LogWriter implements Runnable {
         return task;
     }
 
-    private Segment nextSegment(long first) throws IOException {
-        DataFile file = nextFile();
+    /**
+     * Begins the next segment. No record is at stake, so an outage is waited out: any failure to preallocate the file,
+     * and a failure to rename it or to open the folder, which is a {@link FileSystemException}. A failed fsync is none.
+     */
+    private void beginSegment(long first) throws IOException {
+        while (true) {
+            try {
+                continueBeginning(first);
+                outages.end();
+                return;
+            } catch (IOException | OutOfMemoryError e) {
+                boolean isOutage = nextFile == null
+                        || e instanceof OutOfMemoryError
+                        || (e instanceof FileSystemException && !(e instanceof NoSuchFileException));
+                if (!isOutage || !outages.await(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void continueBeginning(long first) throws IOException {
+        if (nextFile == null) {
+            nextFile = takeNextFile();
+        }
         segment.close();
-        FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, id, first, settings.segmentBytes());
-        Segment made = Segments.publish(folder, file, header, secrets.cipher(header));
-        onNewSegment.accept(first, made.offsets());
-        allowsDirectCommits = made.prepareDirectCommits();
-        return made;
+        if (nextSegment == null) {
+            FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, id, first, settings.segmentBytes());
+            nextSegment = Segments.begin(nextFile, header, secrets.cipher(header));
+        }
+        if (!isNextNamed) {
+            folder.rename(Segments.TEMPORARY, nextSegment.name());
+            isNextNamed = true;
+        }
+        folder.sync();
+        onNewSegment.accept(first, nextSegment.offsets());
+        allowsDirectCommits = nextSegment.prepareDirectCommits();
+        bounds.extendTo(first);
+        segment = nextSegment;
+        nextFile = null;
+        nextSegment = null;
+        isNextNamed = false;
     }
 
     /**
-     * Returns the preallocated file for the next segment. A preallocation that failed earlier is repeated once, since
-     * disk space may have been freed meanwhile.
+     * Returns the preallocated file for the next segment. A preallocation that failed earlier is repeated, since disk
+     * space may have been freed meanwhile.
      */
-    private DataFile nextFile() throws IOException {
-        if (prepared != null) {
-            DataFile early = takePrepared(prepared);
-            if (early != null) {
-                return early;
-            }
-            Segments.deleteTemporary(folder);
+    private DataFile takeNextFile() throws IOException {
+        DataFile early = prepared == null ? null : takePrepared(prepared);
+        if (early != null) {
+            return early;
         }
+        Segments.deleteTemporary(folder);
         return IoThread.await(prepare(/* reportsFailure= */ false));
     }
 
@@ -360,6 +425,9 @@ final class LogWriter implements Runnable {
             DataFile spare = prepared == null ? null : takePrepared(prepared);
             if (spare != null) {
                 spare.close();
+            }
+            if (nextFile != null) {
+                nextFile.close();
             }
             segment.close();
         } catch (IOException | RuntimeException e) {

@@ -42,6 +42,8 @@ final class NamedStore extends ForwardingStore implements SoleWriter.Wrapper {
         this.tokens = new FencingTokens(store, environment);
         if (onFailure == OnFailure.MEMORY && store.files() instanceof RemoteFolder remote) {
             remote.failOnOutage();
+        } else if (onFailure == OnFailure.FAIL && store.files() instanceof DiskFolder disk) {
+            disk.waitOutOutages();
         }
     }
 

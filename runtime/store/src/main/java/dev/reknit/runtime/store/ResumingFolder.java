@@ -3,47 +3,19 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /** The log writer's view of a {@link RemoteFolder}: operations wait out an outage of any length. */
 final class ResumingFolder implements Folder {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
     private final RemoteFolder folder;
+    private final Outages outages;
 
-    /** The task to run during an outage. Null while the log opens or closes, when an outage is an error. */
-    private volatile @Nullable Runnable whileWaiting;
-
-    ResumingFolder(RemoteFolder folder) {
+    ResumingFolder(RemoteFolder folder, Outages outages) {
         this.folder = folder;
-    }
-
-    /** Waits out outages from now on, and runs a task repeatedly during each. */
-    void startWaiting(Runnable task) {
-        whileWaiting = task;
-    }
-
-    void stopWaiting() {
-        whileWaiting = null;
+        this.outages = outages;
     }
 
     private <T> T call(IoThread.Task<T> operation) throws IOException {
-        while (true) {
-            try {
-                return operation.run();
-            } catch (RemoteFolder.UnavailableException e) {
-                do {
-                    Runnable task = whileWaiting;
-                    if (task == null) {
-                        throw e;
-                    }
-                    task.run();
-                    LockSupport.parkNanos(POLL_NANOS);
-                } while (folder.outage() != null);
-            }
-        }
+        return outages.outlast(operation);
     }
 
     private void run(IoThread.Action operation) throws IOException {

@@ -22,10 +22,13 @@ final class Segment implements AutoCloseable {
     /** The offset after the last record that was written or reserved. */
     private long end;
 
-    /** For {@link #rewrite}: the offset of the last write that was begun, and the position of its first record. */
+    /** The offset of the last write that was begun, and the position of its first record. */
     private long lastOffset;
 
     private long lastPosition;
+
+    /** The position of the last record that {@link #write(long, ByteBuffer)} has encrypted. */
+    private long lastEncrypted;
 
     /** Creates the segment that a header describes. */
     Segment(FileHeader header, DataFile file, long end, @Nullable FileCipher cipher, SegmentOffsets offsets) {
@@ -63,37 +66,46 @@ final class Segment implements AutoCloseable {
     }
 
     void write(ByteBuffer records) throws IOException {
+        write(end, records);
+    }
+
+    /** Writes the next records. May be repeated with the same offset and records, wherever it has been interrupted. */
+    void write(long offset, ByteBuffer records) throws IOException {
         int length = records.remaining();
-        offsets.addAll(records);
-        if (cipher != null) {
-            cipher.encrypt(records);
-        }
         if (length > 0) {
-            lastOffset = end;
+            lastOffset = offset;
             lastPosition = Frame.sequence(records, records.position());
         }
-        file.write(end, records);
-        end += length;
-    }
-
-    /**
-     * Repeats the write of a batch that fits in this segment, after a caller has abandoned its commit. The first write
-     * has already noted the offsets, and callers write only unencrypted segments. Returns false if that write was never
-     * begun.
-     */
-    boolean rewrite(Batch batch) throws IOException {
-        if (lastPosition != batch.first()) {
-            return false;
+        offsets.addNew(records);
+        if (cipher != null) {
+            encryptNew(cipher, records);
         }
-        ByteBuffer records = batch.rewind();
-        end = lastOffset + records.remaining();
-        file.write(lastOffset, records);
-        return true;
+        file.write(offset, records);
+        end = offset + length;
+    }
+
+    private void encryptNew(FileCipher with, ByteBuffer records) {
+        int start = records.position();
+        int limit = records.limit();
+        for (int at = start; at < limit; ) {
+            int next = at + Frame.size(Frame.length(records.limit(limit), at));
+            long position = Frame.sequence(records, at);
+            if (position > lastEncrypted) {
+                with.encrypt(records.limit(next).position(at));
+                lastEncrypted = position;
+            }
+            at = next;
+        }
+        records.limit(limit).position(start);
+    }
+
+    /** Returns the offset at which the write of a batch was begun; -1 if it never was. */
+    long offsetOfBegun(Batch batch) {
+        return lastPosition == batch.first() ? lastOffset : -1;
     }
 
     /**
-     * Returns whether callers may commit to this segment on their own threads. They may not if it is encrypted, since
-     * encryption may block, and cannot be repeated if a caller abandons it.
+     * Returns whether callers may commit to this segment on their own threads. They may not if it is encrypted, since encryption may block.
      */
     boolean prepareDirectCommits() {
         return cipher == null && file.prepareDirectCommits();
@@ -102,7 +114,7 @@ final class Segment implements AutoCloseable {
     /** Encrypts records in place and assigns them the next bytes, without writing them. */
     void reserve(ByteBuffer records) {
         end += records.remaining();
-        offsets.addAll(records);
+        offsets.addNew(records);
         if (cipher != null) {
             cipher.encrypt(records);
         }

@@ -63,10 +63,12 @@ final class SegmentOffsets {
         return Map.copyOf(lost);
     }
 
-    /** Notes the records from the position of a buffer to its limit. */
-    synchronized void addAll(ByteBuffer frames) {
+    /** Notes the records from the position of a buffer to its limit, except those that are noted already. */
+    synchronized void addNew(ByteBuffer frames) {
         for (int at = frames.position(); at < frames.limit(); at += Frame.size(Frame.length(frames, at))) {
-            add(Frame.size(Frame.length(frames, at)));
+            if (Frame.sequence(frames, at) >= first + recordCount) {
+                add(Frame.size(Frame.length(frames, at)));
+            }
         }
     }
 
@@ -113,7 +115,7 @@ final class SegmentOffsets {
 
         void add(int record, int offset, int bytes) {
             if (count == 0 || offset + bytes - offsets[count - 1] > span) {
-                if (count == records.length) {
+                if (count == offsets.length) { // That array grows last, so a lack of heap leaves both usable.
                     records = Arrays.copyOf(records, 2 * count);
                     offsets = Arrays.copyOf(offsets, 2 * count);
                 }

@@ -123,14 +123,19 @@ final class Segments {
     static Segment publish(Folder folder, DataFile prepared, FileHeader header, @Nullable FileCipher cipher)
             throws IOException {
         return orClose(prepared, () -> {
-            prepared.write(0, header.bytes());
-            prepared.force();
-            Segment segment =
-                    new Segment(header, prepared, FileHeader.BYTES, cipher, new SegmentOffsets(header.number()));
-            segment.prepareDirectCommits(); // A file can reopen itself only under the name with which it was created.
+            Segment segment = begin(prepared, header, cipher);
             folder.rename(TEMPORARY, header.file());
             folder.sync();
             return segment;
         });
+    }
+
+    /** Durably writes the header of the prepared file, which still has its temporary name. */
+    static Segment begin(DataFile prepared, FileHeader header, @Nullable FileCipher cipher) throws IOException {
+        prepared.write(0, header.bytes());
+        prepared.force();
+        Segment segment = new Segment(header, prepared, FileHeader.BYTES, cipher, new SegmentOffsets(header.number()));
+        segment.prepareDirectCommits(); // A file can reopen itself only under the name with which it was created.
+        return segment;
     }
 }

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoreLayout {
+    /** The copy id of a temporary folder that holds a whole shared store for its backup. */
+    public static final String OF_SHARED_STORE = "shared store\n";
+
     /** The lock file. A process that holds the lock must not read this file, because closing it releases the lock. */
     public static final String LOCK = FolderLock.NAME;
 
@@ -80,7 +83,7 @@ public final class StoreLayout {
         default void validate(StoreSettings settings) {}
 
         /** Throws {@link StoreException} if there are backups of a former store at the location of a new one. */
-        default void checkNew(StoreSettings settings, String location) {}
+        default void checkNew(StoreSettings settings, String location, Stores stores) {}
     }
 
     // ---- kinds of file

@@ -74,6 +74,24 @@ public interface StoreProvider {
     }
 
     /**
+     * Returns whether {@link #share} would open the store.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default boolean isShared(StoreSettings settings) {
+        return false;
+    }
+
+    /**
+     * Opens the files of an unshared store read-only; null if it has none.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default @Nullable Folder readIfExists(StoreSettings settings) {
+        return null;
+    }
+
+    /**
      * Reads the folder of a stopped cluster member without changing it.
      *
      * @param skipped the log entries to leave out

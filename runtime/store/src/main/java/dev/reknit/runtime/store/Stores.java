@@ -44,6 +44,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private static final String NEEDS_SHIPPING =
             "needs reknit-shipping. Add it to the dependencies, and keep its classes if a tool shrinks the jar";
 
+    /** Null unless this JVM runs tests. */
+    private static volatile @Nullable StoreRedirection defaultRedirection;
+
     private final Environment environment;
     private final UnusedSettings unusedSettings;
 
@@ -323,7 +326,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /** Keeps a store whose volume or database was lost from starting empty beside its backups or its site. */
-    private static void checkHasNoPredecessor(Opening opening) {
+    private void checkHasNoPredecessor(Opening opening) {
         StoreSettings settings = opening.settings;
         boolean hasBackups = !settings.textOfPart(BACKUP_TO).isEmpty();
         boolean hasCopies = hasBackups || !settings.textOfPart("ship.to").isEmpty();
@@ -332,7 +335,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             // The site comes first, since it has the later state.
             decorators(settings).forEach(each -> each.checkNew(settings, location));
             if (hasBackups) {
-                Services.of(StoreLayout.JournalPruner.class).forEach(each -> each.checkNew(settings, location));
+                Services.of(StoreLayout.JournalPruner.class).forEach(each -> each.checkNew(settings, location, this));
             }
         }
     }
@@ -370,7 +373,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         boolean wereWithdrawn = Host.areSettingsWithdrawn(); // A container may start while the settings are read.
         StoreSettings settings = checkedSettings(name, providers, loader);
         checkLocated(settings, wereWithdrawn || Host.areSettingsWithdrawn());
-        if (redirection == null) {
+        if (redirection() == null) {
             unusedSettings.opening(name, loader);
         }
         boolean isReplicated = replicated.getOrDefault(name, Optional.empty()).isPresent();
@@ -497,11 +500,43 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         redirection = test;
     }
 
-    /** Marks the name as used, and returns its configuration, or else the part of it that a test may use. */
+    /** Redirects the stores of the system environment from now on, unless {@link #redirect} applies to them. */
+    static void redirectByDefault(StoreRedirection tests) {
+        defaultRedirection = tests;
+    }
+
+    private @Nullable StoreRedirection redirection() {
+        StoreRedirection own = redirection;
+        return own != null || environment != Environment.system() ? own : defaultRedirection;
+    }
+
+    /**
+     * Returns the application's stores other than one.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Neighbours neighbours(String name, @Nullable ClassLoader loader) {
+        return new Neighbours(this, environment.configuration(), name, loader);
+    }
+
+    /** Returns the settings of a store without marking them as used. */
+    StoreSettings unusedSettings(String name, @Nullable ClassLoader loader) {
+        return new StoreSettings(name, "", words(loader), loader, configuration(name, loader));
+    }
+
+    StoreProvider provider(StoreSettings settings) {
+        return provider(providers(settings.loader()), settings);
+    }
+
     private Configuration useConfiguration(String name, @Nullable ClassLoader loader) {
         unusedSettings.used(name, loader);
+        return configuration(name, loader);
+    }
+
+    /** Returns the configuration of a store, or else the part of it that a test may use. */
+    private Configuration configuration(String name, @Nullable ClassLoader loader) {
         Configuration configured = environment.configuration();
-        StoreRedirection test = redirection;
+        StoreRedirection test = redirection();
         if (test == null) {
             return configured;
         }

@@ -4,15 +4,18 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.AnnotationUse;
+import dev.reknit.weaver.check.Display;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.CallGraph;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.NamedConstants;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +31,7 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of mutable constants in a durable state. For an enum, or a class whose fields are all final, only the name of
+ * Checks the constants that a durable state may refer to. For an enum, or a class whose fields are all final, only the name of
  * the constant is saved. For other classes only the contents are saved, so the constant is recovered as a copy,
  * unless {@link NamedConstants} has it.
  */
@@ -52,6 +55,47 @@ final class Constants {
             constants.check(problems);
             constants.checkConstantsOfOthers(models, constants::isRecoveredUnequal, problems);
         }
+    }
+
+    /** Rejects each constant that is recovered as a copy, and that one of some classes compares by {@code ==}. */
+    static void checkCompared(AnnotationUse durable, StateTypes types, Collection<String> classes, Problems problems) {
+        Map<String, ClassModel> models = byDescriptor(durable, types);
+        ComparedConstants compared = new ComparedConstants(durable.index(), each -> {
+            ClassModel value = models.get(each.descriptor());
+            return value != null
+                    && durable.index()
+                            .find(each.owner())
+                            .filter(holder -> new Constants(durable, holder).isCopied(each.name(), value))
+                            .isPresent();
+        });
+        for (String each : new TreeSet<>(classes)) {
+            compared.find(each, (constant, method) -> {
+                String name = Display.dotted(constant.owner()) + "." + constant.name();
+                problems.error(
+                        durable,
+                        "may refer to " + name + ", which is recovered as a copy, and which "
+                                + Display.dotted(method.owner()) + "." + method.name()
+                                + " compares by ==; compare it by equals; or, "
+                                + EphemeralSetting.constantAdvice(name));
+            });
+        }
+    }
+
+    /** Returns whether a static field of {@link #type} is a constant that is not saved by its name. */
+    private boolean isCopied(String field, ClassModel value) {
+        ClassIndex index = durable.index();
+        boolean isOfOwnClass = index.withSuperclasses(value).stream()
+                .anyMatch(each -> each.name().equals(type.name()));
+        boolean isNamed = isOfOwnClass
+                ? (value.access() & Opcodes.ACC_RECORD) == 0
+                        && !value.isInterface()
+                        && ConstantHolders.isFinal(value, index)
+                : Application.of(index, durable.type().name()).weaves(value)
+                        && ConstantHolders.keepsIdentity(type, value, index);
+        return !isNamed
+                && (value.access() & Opcodes.ACC_ENUM) == 0
+                && !isDurable(value)
+                && undeclaredConstants().stream().anyMatch(each -> each.name().equals(field));
     }
 
     /**
@@ -123,7 +167,7 @@ final class Constants {
                         durable,
                         "may refer to " + type.binaryName() + "." + each.name()
                                 + ", which is recovered as a copy that does not equal it; give " + value.binaryName()
-                                + " equals and hashCode, and do not compare it by ==" + adviceFor(each));
+                                + " equals and hashCode" + adviceFor(each));
             }
         }
     }
@@ -217,13 +261,14 @@ final class Constants {
         }
         String constant = type.binaryName() + "." + field.name();
         if (!isEnum && !type.fields().stream().filter(State::has).allMatch(FieldModel::isFinal)) {
-            problems.warning(
-                    WeaveCode.STATE_CONSTANT_COPIED,
-                    durable,
-                    "may refer to " + constant
-                            + ", which is recovered as a copy, since its class has fields that are not final; do"
-                            + " not compare it by ==, and use null or a field of the durable object in its place"
-                            + adviceFor(field));
+            if (hasIdentity(type, _ -> false)) {
+                problems.warning(
+                        WeaveCode.STATE_CONSTANT_UNEQUAL,
+                        durable,
+                        "may refer to " + constant + ", which is recovered as a copy that does not equal it, since its"
+                                + " class has fields that are not final; use null or a field of the durable object in"
+                                + " its place" + adviceFor(field));
+            }
         } else if (findMutableFields()) {
             problems.warning(
                     WeaveCode.STATE_CONSTANT_MUTABLE,

@@ -8,12 +8,15 @@ import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -62,6 +65,7 @@ public final class DurableCheck {
         new RetainedArguments(at, problems).check();
         BoundFields.check(at, problems);
         Constants.check(at, state, problems);
+        Constants.checkCompared(at, state, ownClasses(at, state), problems);
         TransientFields.check(at, state, state, problems);
         new MisusedMembers(at, new StateWrites(at.index()), problems).reject(state);
     }
@@ -100,7 +104,32 @@ public final class DurableCheck {
                     .forEach(each -> problems.warning(WeaveCode.STATE_BEHIND_SUPERTYPE, at, each.message()));
         }
         Constants.checkModule(at, all, subtypes, problems);
+        Problems compared = new Problems();
+        Set<String> classes = ownClasses(at, all);
+        classes.addAll(subtypes.apply(ANY_TYPE));
+        Constants.checkCompared(at, all, classes, compared);
+        compared.all().stream()
+                .filter(each -> !reported.contains(each))
+                .forEach(each -> problems.error(at, each.message()));
         return all;
+    }
+
+    /** Returns the application's classes in a state, with the classes that are nested beside them. */
+    private static Set<String> ownClasses(AnnotationUse at, StateTypes state) {
+        Set<String> names = new TreeSet<>(state.declared());
+        names.add(at.type().name());
+        names.removeIf(CallGraph.ofLibraries(at.index(), at.type()).or(RawClassFile::isPlatform));
+        for (String each : List.copyOf(names)) {
+            at.index()
+                    .find(each)
+                    .flatMap(type -> at.index()
+                            .find(Objects.requireNonNullElse(type.nest().host(), each)))
+                    .ifPresent(host -> {
+                        names.add(host.name());
+                        names.addAll(host.nest().members());
+                    });
+        }
+        return names;
     }
 
     /**
@@ -138,6 +167,12 @@ public final class DurableCheck {
                     at,
                     "is on a local or anonymous class, whose name is not stable, so that its objects"
                             + " could not be found again; make it a top-level or static nested class");
+        } else if (type.fields().stream()
+                .anyMatch(each -> each.isGenerated() && each.name().startsWith("this$"))) {
+            problems.error(
+                    at,
+                    "is on an inner class, which would save its outer instance, and overwrite it at recovery; declare"
+                            + " it static, also in a compact source file, and pass it the values that it needs");
         }
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.spring.internal.stores;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Setting;
+import dev.reknit.runtime.config.TestSettings;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.StoreRedirection;
@@ -65,6 +66,26 @@ public final class TestStores {
             system.switchParts(replaced);
             replaced = null;
         }
+    }
+
+    /** Lets a test that starts a context by itself, without Spring's test framework, name the locations of stores. */
+    public static void recognizeSettingsIn(ConfigurableEnvironment properties) {
+        if (TestSettings.areRunning()) {
+            TestStores plain = new TestStores(properties);
+            TestSettings.recognize(each -> plain.isOfTest(each) || plain.isDefault(SpringSettings.propertyOf(each)));
+        }
+    }
+
+    /** Returns whether a property is set only by code, as {@code SpringApplicationBuilder.properties} does. */
+    private boolean isDefault(String property) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.adapt(property, '.');
+        for (ConfigurationPropertySource each : ConfigurationPropertySources.get(properties)) {
+            if (each.getConfigurationProperty(name) != null) {
+                return each.getUnderlyingSource() instanceof PropertySource<?> source
+                        && source.getName().equals("defaultProperties");
+            }
+        }
+        return false;
     }
 
     /** A test that names the context's database also names the stores and locks that the application keeps in it. */

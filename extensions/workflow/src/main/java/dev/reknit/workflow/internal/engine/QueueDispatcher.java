@@ -4,7 +4,6 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.FencedException;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.execution.WorkflowVersion;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.store.RunReason;
@@ -114,7 +113,7 @@ final class QueueDispatcher {
                 .getOrDefault(workflow.operation.name() + "#" + call.version(), workflow)
                 .newRun(UUID.randomUUID(), message.key(), RunState.RUNNING, now, /* claims= */ 0)
                 .withVersion(call.version());
-        StoredRecord start = WorkflowVersion.startRecord(now, call.start());
+        StoredRecord start = workflow.startRecord(now, call.start());
         try {
             store.together(() -> {
                 StoredRun holder = replaced == null ? store.begin(run, start) : engine.replace(replaced, run, start);

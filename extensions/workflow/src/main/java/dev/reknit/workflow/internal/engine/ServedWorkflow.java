@@ -36,6 +36,7 @@ public final class ServedWorkflow extends WorkflowVersion {
     private static final Duration CANCELLATION_WAIT = Duration.ofSeconds(10);
 
     public final Engine engine;
+    public final UnclaimedRuns unclaimed;
     final Set<Execution> executions = ConcurrentHashMap.newKeySet();
     /** Whether the registration has allowed background executions. Direct calls work before that. */
     private volatile boolean resumed;
@@ -50,6 +51,12 @@ public final class ServedWorkflow extends WorkflowVersion {
     public ServedWorkflow(Engine engine, Operation operation, Object receiver) {
         super(engine, operation, receiver);
         this.engine = engine;
+        this.unclaimed = new UnclaimedRuns(engine, operation);
+    }
+
+    @Override
+    protected void checkMayStart() {
+        unclaimed.checkUnserved();
     }
 
     /** Allows background executions. */

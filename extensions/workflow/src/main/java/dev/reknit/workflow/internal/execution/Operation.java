@@ -64,7 +64,7 @@ public final class Operation {
     private Operation(Method method) {
         AnnotationLookup annotationLookup = AnnotationLookup.of(method);
         this.method = method;
-        label = method.getDeclaringClass().getSimpleName() + "." + method.getName();
+        label = label(method);
         workflow = annotationLookup.annotation(Workflow.class);
         step = annotationLookup.annotation(Step.class);
         atomic = annotationLookup.annotation(Atomic.class) != null
@@ -98,6 +98,19 @@ public final class Operation {
             known.put(method, operation);
         }
         return operation;
+    }
+
+    /** Returns the stored name of a method's workflow; null if it is no workflow. */
+    public static @Nullable String workflowName(Method method) {
+        Workflow workflow = AnnotationLookup.of(method).annotation(Workflow.class);
+        if (workflow == null) {
+            return null;
+        }
+        return workflow.name().isEmpty() ? label(method) : workflow.name();
+    }
+
+    private static String label(Method method) {
+        return method.getDeclaringClass().getSimpleName() + "." + method.getName();
     }
 
     private static MethodHandle handle(Method method) {

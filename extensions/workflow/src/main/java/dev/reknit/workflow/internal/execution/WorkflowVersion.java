@@ -64,10 +64,16 @@ public abstract class WorkflowVersion {
         return Misuses.checking(() -> operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true}));
     }
 
-    /** Creates the first record of a run, with a payload from {@link #startPayload}. */
-    public static StoredRecord startRecord(long time, byte[] payload) {
-        return new StoredRecord(/* index= */ 0, /* position= */ 0, Kind.START, "", time, /* attempt= */ 0, "", payload);
+    /** Creates the first record of a run, with a payload from {@link #startPayload}. It names the workflow's class. */
+    public StoredRecord startRecord(long time, byte[] payload) {
+        checkMayStart();
+        String type = operation.method.getDeclaringClass().getName();
+        return new StoredRecord(
+                /* index= */ 0, /* position= */ 0, Kind.START, type, time, /* attempt= */ 0, "", payload);
     }
+
+    /** Throws if no run of this workflow may be created. */
+    protected abstract void checkMayStart();
 
     /** Creates the row of a run. {@code claims}, also its first epoch, is 1 if the caller executes it, otherwise 0. */
     public StoredRun newRun(UUID id, String key, RunState state, long now, int claims) {

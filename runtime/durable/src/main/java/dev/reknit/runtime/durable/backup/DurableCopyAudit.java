@@ -14,6 +14,7 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.internal.CopyAudit;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -87,8 +88,8 @@ public final class DurableCopyAudit implements CopyAudit, StoreLayout.JournalPru
     }
 
     @Override
-    public void checkNew(StoreSettings settings, String location) {
-        BackupSchedule.checkNew(settings, location);
+    public void checkNew(StoreSettings settings, String location, Stores stores) {
+        BackupSchedule.checkNew(settings, location, stores);
     }
 
     @Override

@@ -68,6 +68,9 @@ public interface CommitView {
     /** Returns whether there is a saved state that the next record can build on. */
     boolean hasCheckpoint();
 
+    /** Notes the arguments of the committing call, so that the next record saves the parts among them that it stores. */
+    void given(List<Object> arguments);
+
     /** Returns whether the state may be changed by reflection, so that every save compares all parts. */
     boolean isAlwaysAudited();
 

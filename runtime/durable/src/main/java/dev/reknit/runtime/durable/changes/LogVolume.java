@@ -122,4 +122,15 @@ public final class LogVolume {
     public boolean needsCheckpoint(boolean isShared) {
         return recoveryBytes() > Math.max(isShared ? SHARED_LIMIT : LOCAL_LIMIT, fileBytes);
     }
+
+    /** Counts a record that was appended to the journal. */
+    void addRecord(EncodedCheckpoint record, ChangeListener listener) {
+        if (record.base() == 0) { // The record has the whole state.
+            if (listener.isPacked()) {
+                reset();
+            }
+            setImageBytes(record.records().chunkBytes());
+        }
+        add(1, record.records().chunkBytes());
+    }
 }

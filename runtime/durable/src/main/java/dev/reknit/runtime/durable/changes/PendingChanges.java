@@ -412,4 +412,19 @@ public final class PendingChanges {
             index.changed.changed(part);
         }
     }
+
+    /** Counts everything as changed, in a standby that takes the place of the primary. */
+    void succeed(PendingChanges primary) {
+        changedAnything();
+        // The store is still as the primary has left it: it may lack a change, or have no state at all.
+        if (primary.hasUnlogged()) {
+            markPossiblyUnlogged();
+        } else {
+            forgetUnlogged();
+        }
+        if (primary.baseline().isConstructed()) {
+            baseline().constructed();
+        }
+        markFileStale();
+    }
 }

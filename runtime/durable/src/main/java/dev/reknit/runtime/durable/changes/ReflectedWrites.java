@@ -11,9 +11,11 @@ import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.ScopeSlot;
 import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.VerificationMode;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -117,6 +119,20 @@ final class ReflectedWrites {
 
     private boolean hasCallsSinceAudit(JournalMode mode) {
         return callsAtLastAudit != mode.count();
+    }
+
+    /** Returns the parts with unreported changes among some parts, and among those that they lead to. */
+    List<Object> findBehind(List<Object> parts) {
+        List<Object> found = new ArrayList<>(0);
+        if (!isSuspect()) { // Otherwise the whole state has just been audited.
+            UndoLog paused = UndoLog.pause();
+            try {
+                boolean _ = advance(new ReflectiveWriteScan(table, parts), UNLIMITED, UNLIMITED, found::add);
+            } finally {
+                UndoLog.resume(paused);
+            }
+        }
+        return found;
     }
 
     /** Audits the whole state, at any cost. */

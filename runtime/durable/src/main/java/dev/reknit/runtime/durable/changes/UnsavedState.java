@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
+import dev.reknit.runtime.state.StateRoots;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.VerificationMode;
 import java.util.ArrayList;
@@ -74,17 +75,15 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Whether the last search for shared parts found some of them unreachable. */
     private boolean skippedUnreachableShared;
 
+    private @Nullable GivenParts given;
+
     /** Null until a part moves. */
     private @Nullable SharedParts sharedParts;
 
     /** Null unless other processes change the object too. */
     private @Nullable ForeignChanges foreignChanges;
 
-    /** Whether the stored state was deleted, so that no part belongs to it any more. */
-    private volatile boolean isDeleted;
-
-    /** Null until a part is written after the object was closed. */
-    private volatile @Nullable ClosedParts closedParts;
+    private final ClosedState closed = new ClosedState();
 
     public UnsavedState(ObjectContext object, JournalMode mode, ChangeListener listener) {
         binding = new StateBinding(object, mode, listener);
@@ -147,7 +146,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     /** Notes that the stored state is deleted, so that no change to a part can be lost. Any thread. */
     public void deleted() {
-        isDeleted = true;
+        closed.deleted();
         table.changeTracker().endFinalState();
     }
 
@@ -188,23 +187,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         return foreignChanges != null && foreignChanges.isAppliedByThisThread();
     }
 
-    /** Returns whether the object is closed, and a part is no longer in its state. */
     private boolean isOutsideClosedState(Object part) {
-        Object self = isClosed() && !object().reloads() ? object().object() : null;
-        if (self == null
-                || !(part instanceof Marked marked)
-                || !table.changeTracker().keeps(marked)) {
-            return false;
-        }
-        if (isDeleted) {
-            return part != self;
-        }
-        ClosedParts known = closedParts;
-        if (known == null) {
-            known = new ClosedParts(self, table.changeTracker());
-            closedParts = known;
-        }
-        return !known.mayHave(marked);
+        return isClosed() && closed.lacks(object(), table.changeTracker(), part);
     }
 
     private void changedOutside() {
@@ -271,6 +255,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Collects the changes of a journaled call that is about to commit, whose entries begin at {@code from}. */
     public void collect(UndoLog log, int from) {
         callChanges.read(CallChanges.Source.ORDINARY, log, from);
+        given(StateRoots.arguments(log));
+        StateRoots.arguments(log).clear();
         // Verify the record first, because that takes the fingerprints that are compared next.
         verifications.verifyRecord(pending.found);
         compareAfterCall(pending.found);
@@ -383,6 +369,25 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
      * @throws StateCaptureException if a part cannot be saved; the changes stay pending
      */
     public EncodedCheckpoint encodeRecord() {
+        EncodedCheckpoint record = encodeReported();
+        List<Object> edited = given == null ? List.of() : given.takeEdits(record, reflected);
+        if (edited.isEmpty()) {
+            return record;
+        }
+        discardRecord(/* whole= */ false, record.encoding());
+        edited.forEach(pending.found);
+        return encodeReported();
+    }
+
+    @Override
+    public void given(List<Object> arguments) {
+        if (!arguments.isEmpty()) {
+            given = given == null ? new GivenParts(table) : given;
+            given.addAll(arguments);
+        }
+    }
+
+    private EncodedCheckpoint encodeReported() {
         assert object().isLocked();
         gatherOutsideWrites();
         if (hasCheckpoint()) {
@@ -393,7 +398,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         boolean whole = chooseWholeRecord();
         EncodedCheckpoint record = beginRecord(whole);
         GraphEncoding encoding = record.encoding();
-        table.gatherReferred(true); // A merge of checkpoints must keep the parts that this record refers to.
+        // A merge of checkpoints must keep the parts that this record refers to.
+        table.gatherReferred(true, given == null ? null : given.beginRecord());
         UndoLog paused = UndoLog.pause();
         try {
             long root = encoding.root(self);
@@ -414,10 +420,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             }
             // The unsaveable part is no longer in the state, so saving the whole state can succeed.
             pending.changedAnything();
-            return encodeRecord();
+            return encodeReported();
         } finally {
             UndoLog.resume(paused);
-            table.gatherReferred(false);
+            table.gatherReferred(false, /* listener= */ null);
         }
     }
 
@@ -453,7 +459,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         numberedBefore = Long.MAX_VALUE;
         boolean hasContents = position != baseline().position();
         if (hasContents) {
-            countAppended(record);
+            volume.addRecord(record, binding.listener());
             if (!baseline().isConstructed()) { // Saving the constructed state is no change that needs a file.
                 pending.markFileStale();
             }
@@ -473,16 +479,6 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             reusableRecord = null;
         }
         verifications.setRecord(encoding.verifier(record.records().objects())); // To be verified later.
-    }
-
-    private void countAppended(EncodedCheckpoint record) {
-        if (record.base() == 0) { // The record has the whole state.
-            if (binding.listener().isPacked()) {
-                volume.reset();
-            }
-            volume.setImageBytes(record.records().chunkBytes());
-        }
-        volume.add(1, record.records().chunkBytes());
     }
 
     @Override
@@ -556,35 +552,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         gatherOutsideWrites();
         verifications.verifyFile(/* bytes= */ Long.MAX_VALUE, pending.found); // Whatever finishFileStep has left.
         reflected.beforeFile(isFinal); // The audit, if one is due.
-        compareUntracked(logsFirst);
+        new FileComparison(table, pending, watchList).compareUntracked(logsFirst);
         return pending.isFileStale();
-    }
-
-    /** Adds the untracked parts that differ from their fingerprints to the pending changes. */
-    private void compareUntracked(boolean logsFirst) {
-        if (table.compares()) { // The state has untracked parts.
-            table.takeOutdated(
-                    array -> { // Arrays without a valid fingerprint count as changed.
-                        pending.changed().changed(array);
-                        pending.markFileStale();
-                    });
-        }
-        boolean writesWholeState = pending.isFileStale() && !pending.changed().isKnown();
-        if (!writesWholeState || table.comparesLittle()) { // Skips a comparison that is both useless and expensive.
-            table.compare(
-                    each -> willBeWritten(each, logsFirst),
-                    watchList.lateChangeReporter().andThen(pending.found));
-        }
-    }
-
-    /** Returns whether a checkpoint is certain to be made and to contain a part, which then needs no comparison. */
-    private boolean willBeWritten(Object part, boolean logsFirst) {
-        if (!pending.isFileStale() || !pending.changed().isKnown()) {
-            return false;
-        }
-        // The record before a file omits the parts that are in the journal already, so those still need a comparison.
-        boolean isChanged = logsFirst ? pending.changed().has(part) : pending.isChangedSinceFile(part);
-        return isChanged || pending.onlyInFile().has(part);
     }
 
     @Override
@@ -681,17 +650,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public void succeed(UnsavedState primary) {
         assert object().isLocked();
         forgetSaved();
-        pending.changedAnything();
-        // The store is still as the primary has left it: it may lack a change, or have no state at all.
-        if (primary.pending.hasUnlogged()) {
-            pending.markPossiblyUnlogged();
-        } else {
-            pending.forgetUnlogged();
-        }
-        if (primary.baseline().isConstructed()) {
-            baseline().constructed();
-        }
-        pending.markFileStale();
+        pending.succeed(primary.pending);
     }
 
     /** Returns whether this replica alone was changed since {@link #markInSync}. Compares as much as a call does. */

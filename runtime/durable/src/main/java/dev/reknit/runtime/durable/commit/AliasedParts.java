@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Detects mutable {@linkplain dev.reknit.runtime.durable parts} that two durable objects contain at once, and so save
@@ -166,7 +167,7 @@ public final class AliasedParts {
                 if (CommitView.of(each) instanceof CommitView second
                         && second != other
                         && other.object().isReady()
-                        && second.betweenCalls(() -> UndoLog.readPaused(() -> saves(second, part)))) {
+                        && afterBackgroundWork(second, () -> UndoLog.readPaused(() -> saves(second, part)))) {
                     throw TransactionChanges.shared(call, part, other.object(), second.object());
                 }
             }
@@ -174,10 +175,26 @@ public final class AliasedParts {
     }
 
     private static void runBetweenCalls(CommitView state, Runnable action) {
-        boolean _ = state.betweenCalls(() -> {
+        boolean _ = afterBackgroundWork(state, () -> {
             action.run();
             return true;
         });
+    }
+
+    /** Like {@link CommitView#betweenCalls}, but gives way only to a call. Background work waits for no lock for long. */
+    private static boolean afterBackgroundWork(CommitView state, BooleanSupplier action) {
+        boolean[] result = {false};
+        for (int attempt = 0; attempt < MAX_SEARCHES; attempt++) {
+            boolean hasRun = state.betweenCalls(() -> {
+                result[0] = action.getAsBoolean();
+                return true;
+            });
+            Thread holder = state.object().lock().owner();
+            if (hasRun || (holder != null && !state.parts().isBackground(holder))) {
+                break;
+            }
+        }
+        return result[0];
     }
 
     private static boolean isRemovedByThisThread(ObjectContext object) {

@@ -48,8 +48,8 @@ public final class PossibleOwners {
     /** Returns whether one of the owners of a part is locked by this thread, and contains it. Searches without a limit. */
     public static boolean isInLocked(Object part) {
         for (Object root : all(part)) {
-            if (InstanceLock.of(root).isHeldByCurrentThread()
-                    && InstanceLock.listenerOf(root) instanceof CommitTarget target) {
+            if (InstanceLock.listenerOf(root) instanceof CommitTarget target
+                    && target.calls().object().isLocked()) {
                 CommitView state = target.calls().forCommit();
                 if (state.watchList().suspend(() -> UndoLog.readPaused(() -> state.has(part)))) {
                     return true;

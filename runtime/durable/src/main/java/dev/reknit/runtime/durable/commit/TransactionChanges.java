@@ -14,6 +14,7 @@ import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.StateParts;
+import dev.reknit.runtime.state.StateRoots;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
@@ -108,6 +109,10 @@ public final class TransactionChanges implements ChangedObjects {
         found.addRemoved();
         found.addConstructed();
         found.noteSharedWrites(log);
+        List<Object> arguments = StateRoots.arguments(log);
+        if (!arguments.isEmpty()) {
+            found.toCommit.forEach(each -> each.forCommit().given(arguments));
+        }
         found.enlistStores();
         if (VerificationMode.isOn()) {
             found.verifyUnchanged();

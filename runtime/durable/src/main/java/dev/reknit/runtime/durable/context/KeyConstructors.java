@@ -2,15 +2,21 @@ package dev.reknit.runtime.durable.context;
 
 import dev.reknit.runtime.OpenPackages;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Modifier;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the constructor with which the runtime creates a durable object from its key alone, and parses keys. */
 public final class KeyConstructors {
-    /** The clause for messages about a class that has no such constructor. */
-    public static final String MISSING = "has no constructor that takes its @Key and nothing else";
-
     private KeyConstructors() {}
+
+    /** Returns the clause for messages about a class that has no such constructor. */
+    public static String missing(Class<?> type) {
+        boolean isInner = type.isMemberClass() && !Modifier.isStatic(type.getModifiers());
+        return isInner
+                ? "is an inner class, whose constructors need an outer instance (declare it static)"
+                : "has no constructor that takes its @Key and nothing else";
+    }
 
     /** Returns the constructor that takes only the key; null if there is no accessible one. */
     public static @Nullable Constructor<?> of(Class<?> type) {

@@ -276,6 +276,11 @@ public final class StoreIndex implements StoredClasses {
         }
     }
 
+    @Override
+    public List<String> keys(String name, int limit) {
+        return keysAfter(new Identity(name, null), limit);
+    }
+
     /** Returns the keys of the first saved objects that follow {@code previous} and have the same name. */
     public List<String> keysAfter(Identity previous, int limit) {
         return after(previous, limit, each -> each.name().equals(previous.name())).stream()
@@ -321,8 +326,7 @@ public final class StoreIndex implements StoredClasses {
         return !entry.isTombstone() && !isRemoved(entry.identity(), packs);
     }
 
-    /** As {@link #hasState}, but true if a damaged block leaves that unknown. */
-    @Override
+    /** Returns whether the store has an object, or a damaged block that may contain it. */
     public boolean mayHaveState(Identity identity) {
         try {
             return hasState(identity);

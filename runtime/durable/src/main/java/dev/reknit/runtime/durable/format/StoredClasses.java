@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.format;
 
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.stored.Descriptor;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,8 @@ public interface StoredClasses {
     /** Returns the names of the classes that have saved objects. */
     Set<String> names();
 
-    /** Returns whether the store has an object, or a damaged block that may contain it. */
-    boolean mayHaveState(Identity identity);
+    /** Returns the first keys of the objects with a stored name. */
+    List<String> keys(String name, int limit);
 
     /** Returns one object with a stored name, preferably that without a key; null if there is none. */
     @Nullable

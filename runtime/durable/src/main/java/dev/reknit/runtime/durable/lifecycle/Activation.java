@@ -115,12 +115,17 @@ public final class Activation {
 
     /** Waits for the construction to end, and preserves the interrupt status. */
     public void await() {
+        // The JVM does not report the monitors of a virtual thread. So unless such a thread is in a call or a
+        // construction, no deadlock of it can be found, and thousands of them need not poll.
+        boolean polls = !Thread.currentThread().isVirtual() || isActive() || UndoLog.current() != null;
         boolean interrupted = false;
         try (Waiter waiter = Waiter.begin(
                 () -> ended.getCount() == 0 ? null : thread, () -> "waits for " + identity + " to be loaded")) {
             while (ended.getCount() > 0) {
                 try {
-                    if (!ended.await(DEADLOCK_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+                    if (!polls) {
+                        ended.await();
+                    } else if (!ended.await(DEADLOCK_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
                         waiter.check(
                                 "do not use other durable objects in its constructor or in an @AfterRecovery method");
                     }

@@ -117,7 +117,9 @@ final class CallListener implements JournalOwner, CommitTarget {
     /** Returns why recovery cannot construct the object from its key; null if it can. */
     @Override
     public @Nullable String whyNotMade() {
-        return KeyConstructors.of(context.type().type()) == null ? KeyConstructors.MISSING : null;
+        return KeyConstructors.of(context.type().type()) == null
+                ? KeyConstructors.missing(context.type().type())
+                : null;
     }
 
     // ---- during a call

@@ -44,8 +44,8 @@ public final class DurableObject {
     /** The names that the state was stored under before. Guarded by the object's lock. */
     private List<String> formerNames = List.of();
 
-    /** Whether recovery has given values to fields that were added to the classes since the state was saved. */
-    private volatile boolean hasInitializedFields;
+    /** Whether recovery has given values to added fields, or is the first to read the state without a removed field. */
+    private volatile boolean needsSaving;
 
     /**
      * Assembles the layers of an object whose constructor is about to return.
@@ -127,15 +127,15 @@ public final class DurableObject {
         }
     }
 
-    /** Saves whatever recovery has adapted to the current class: its name, its added fields, and its journal mode. */
+    /** Saves whatever recovery has adapted to the current class: its name, its fields, and its journal mode. */
     private void recordMigration(Recovery recovery) {
         store.recordFormerNames(context, formerNames);
-        hasInitializedFields = recovery.hasInitializedFields();
+        needsSaving = recovery.needsSaving();
         // Committing the whole state ensures that the initializers of added fields never run again, and that the
         // commands of an earlier journal mode are never replayed again.
         if (recovery.hasReplayed() && !calls.replaysCalls()) {
             calls.replaceCommands();
-        } else if (hasInitializedFields) {
+        } else if (needsSaving) {
             calls.commitWholeState(/* savesReferred= */ true);
         }
     }
@@ -221,9 +221,9 @@ public final class DurableObject {
 
     // ---- accessors
 
-    /** Returns whether recovery has written the values of added fields, which a shared store still has to commit. */
-    public boolean hasInitializedFields() {
-        return hasInitializedFields;
+    /** Returns whether recovery has written added or removed fields, which a shared store still has to commit. */
+    public boolean needsSaving() {
+        return needsSaving;
     }
 
     public ObjectContext context() {

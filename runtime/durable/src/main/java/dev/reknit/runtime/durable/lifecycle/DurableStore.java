@@ -140,7 +140,7 @@ public final class DurableStore {
         this.checkpointDirectory = storeIndex.directory();
         this.resolver = storeIndex.resolver();
         this.liveObjects = new LiveObjects(resolver);
-        this.unclaimed = new UnclaimedNames(environment, store, storeIndex);
+        this.unclaimed = new UnclaimedNames(environment, store, storeIndex, otherStores);
         this.twoPhaseCommits = new TwoPhaseCommits(name, store, logIndex);
         this.lifetimes = new LoggedLifetimes(store, environment);
     }

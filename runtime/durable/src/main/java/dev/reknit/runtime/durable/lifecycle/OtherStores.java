@@ -1,5 +1,8 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import dev.reknit.runtime.durable.format.StoredClasses;
+import dev.reknit.runtime.store.Neighbours;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds other stores by name, so that a store can resolve the two-phase commits that it has shared with them. */
@@ -16,6 +19,9 @@ public interface OtherStores {
             return null;
         }
     };
+
+    /** Passes the classes of another store to a check, without locking it. Does nothing if it cannot have any. */
+    default void inspect(String name, Neighbours neighbours, Consumer<StoredClasses> check) {}
 
     /** Returns a local store, and opens it if necessary. */
     DurableStore open(String name, @Nullable ClassLoader loader);

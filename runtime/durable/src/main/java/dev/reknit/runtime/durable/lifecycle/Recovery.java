@@ -19,6 +19,7 @@ import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.ConstructedObjects;
 import dev.reknit.runtime.encoding.read.GraphDecoding;
 import dev.reknit.runtime.encoding.read.ObjectLoader;
+import dev.reknit.runtime.encoding.read.ReadDifferences;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreCode;
@@ -118,7 +119,7 @@ public final class Recovery implements ReplayListener {
     private boolean replayed;
 
     /** Whether added fields of the state or of replayed arguments have got values that the store lacks. */
-    private boolean hasInitializedFields;
+    private boolean needsSaving;
 
     /** The total for progress events. */
     private long recordsToReplay;
@@ -243,8 +244,8 @@ public final class Recovery implements ReplayListener {
     }
 
     /** Returns whether added fields have got values that have to be saved, also in replayed arguments. */
-    boolean hasInitializedFields() {
-        return hasInitializedFields;
+    boolean needsSaving() {
+        return needsSaving;
     }
 
     // ---- loading the saved state
@@ -441,7 +442,7 @@ public final class Recovery implements ReplayListener {
     /** Rejects a read that has left stored data behind, and reports the dropped entries if the user accepts that. */
     private void checkLosses(ObjectLoader loader) {
         loss.check(loader, /* failure= */ null);
-        hasInitializedFields |= loader.hasInitializedFields;
+        needsSaving |= loader.needsSaving || ReadDifferences.hasRemovedFields(loader);
         if (!loader.collapsed.isEmpty()) {
             store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, object, String.join(", ", loader.collapsed));
         }

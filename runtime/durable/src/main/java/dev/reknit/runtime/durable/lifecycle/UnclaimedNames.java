@@ -5,17 +5,18 @@ import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.context.DataLoss;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.context.KeyConstructors;
 import dev.reknit.runtime.durable.format.StoredClasses;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.stored.Descriptor;
-import dev.reknit.runtime.encoding.types.EnumSerializer;
-import dev.reknit.runtime.encoding.types.Renames;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.MissingWeaving;
+import dev.reknit.runtime.store.Neighbours;
 import dev.reknit.runtime.store.StoreException;
-import java.lang.reflect.Field;
+import dev.reknit.runtime.store.Stores;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -23,25 +24,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the stored objects that no durable class of the application would recover. A class that appears in a store for
- * the first time may be their class under a new name, and would then start empty. It is rejected if it
- * {@linkplain Renames#resembles resembles} their class; otherwise they are only reported. Thread-safe.
+ * the first time may be their class under a new name, and would then start empty. So it is rejected, as is a class
+ * whose objects are in another store, or under keys that it no longer has. Thread-safe.
  */
 public final class UnclaimedNames {
     /** Matches class names. A custom {@code name} in the annotation usually does not match. */
     private static final Pattern CLASS_NAME =
             Pattern.compile("([\\p{javaJavaIdentifierPart}]+\\.)*\\p{javaUpperCase}[\\p{javaJavaIdentifierPart}]*");
 
+    /** The number of stored keys that are read beyond those that an enum can have. */
+    private static final int MAX_LOST_CONSTANTS = 1_000;
+
     private final Environment environment;
     private final Object store;
     private final StoredClasses contents;
+    private final OtherStores others;
 
     /** The current and former names of the classes that have passed the check. */
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
-    private final Set<String> reported = ConcurrentHashMap.newKeySet();
-
     /** Creates the check of a store, which messages name by its {@code toString}. */
-    public UnclaimedNames(Environment environment, Object store, StoredClasses contents) {
+    public UnclaimedNames(Environment environment, Object store, StoredClasses contents, OtherStores others) {
+        this.others = others;
         this.environment = environment;
         this.store = store;
         this.contents = contents;
@@ -58,62 +62,100 @@ public final class UnclaimedNames {
             return;
         }
         Set<String> names = type.isOfRuntime() ? Set.of() : contents.names();
-        if (!names.contains(type.name()) && Collections.disjoint(names, type.formerNames())) {
-            for (String each : names) {
-                boolean isClaimed = claimed.contains(each)
-                        || each.startsWith("reknit.")
-                        || isStoredAs(each, each, type)
-                        || names.stream().anyMatch(successor -> isStoredAs(successor, each, type));
-                if (!isClaimed) {
-                    checkUnclaimed(each, type);
-                }
-            }
-        }
         if (names.contains(type.name())) {
-            checkKey(type);
-            checkKeyConstants(type);
+            checkKey(type, type.name());
+        } else if (!Collections.disjoint(names, type.formerNames())) {
+            type.formerNames().stream().filter(names::contains).forEach(each -> checkKey(type, each));
+        } else if (!type.isOfRuntime()) {
+            checkNewClass(type, names);
         }
         claimed.addAll(type.formerNames());
         claimed.add(type.name());
     }
 
-    /** Rejects a class that has gained or lost its key, and so would not find its stored objects. */
-    private void checkKey(DurableClass type) {
-        Identity sample = contents.sample(type.name());
+    private void checkNewClass(DurableClass type, Set<String> names) {
+        for (String each : names) {
+            boolean isClaimed = claimed.contains(each)
+                    || each.startsWith("reknit.")
+                    || isStoredAs(each, each, type, type.store())
+                    || names.stream().anyMatch(successor -> isStoredAs(successor, each, type, type.store()));
+            if (!isClaimed) {
+                checkUnclaimed(each, type);
+            }
+        }
+        Neighbours neighbours =
+                Stores.of(environment).neighbours(type.store(), type.type().getClassLoader());
+        Set<String> otherNames = neighbours.names();
+        if (!otherNames.isEmpty() && !new DataLoss(type, environment).isAccepted(type.name())) {
+            otherNames.forEach(each -> others.inspect(each, neighbours, there -> checkIsNotIn(each, there, type)));
+        }
+    }
+
+    private void checkIsNotIn(String otherStore, StoredClasses there, DurableClass type) {
+        for (String name : there.names()) {
+            Descriptor stored = DurableClass.isNamed(type.type(), name) ? there.describe(name) : null;
+            if (stored != null && !isStoredAs(stored.name(), name, type, otherStore)) {
+                throw new StateRecoveryException(
+                        type.name() + " is new to store " + type.store() + ", and store " + otherStore
+                                + " has objects of " + name + ". Keep @Checkpointed(store = \"" + otherStore
+                                + "\"), and copy the data to a new class. "
+                                + new DataLoss(type, environment).howToAccept(type.name()),
+                        null);
+            }
+        }
+    }
+
+    /** Rejects a class whose key has changed, so that it would not find the objects with a stored name. */
+    private void checkKey(DurableClass type, String name) {
+        Identity sample = contents.sample(name);
         boolean hasKey = type.key() != null;
-        if (sample == null || (sample.key() != null) == hasKey) {
+        if (sample == null) {
             return;
         }
-        Descriptor stored = contents.describe(type.name());
+        String lostKey = hasKey && sample.key() != null ? lostKey(type, name, sample.key()) : null;
+        if (lostKey == null && (sample.key() != null) == hasKey) {
+            return;
+        }
+        Descriptor stored = contents.describe(name);
         DataLoss loss = new DataLoss(type, environment);
         // Another class may share the stored name.
-        if (stored != null && stored.name().equals(type.type().getName()) && !loss.isAccepted(type.name())) {
+        boolean isOwn = stored != null
+                && (stored.name().equals(type.type().getName())
+                        || !isStoredAs(stored.name(), name, type, type.store()));
+        if (isOwn && !loss.isAccepted(name)) {
             throw new StateRecoveryException(
-                    type.name() + " has " + (hasKey ? "gained a" : "lost its") + " @Key, so it would not find the"
-                            + " stored " + sample + " in store " + store + ". Undo that change, and copy the data to"
-                            + " a new class. " + loss.howToAccept(type.name()),
+                    lostKey != null
+                            ? "The stored " + new Identity(name, lostKey) + " in store " + store + " would not be"
+                                    + " found, since no value of its @Key has that text, and @FormerNames does not"
+                                    + " apply to a key. Restore the former name or type. " + loss.howToAccept(name)
+                            : type.name() + " has " + (hasKey ? "gained a" : "lost its") + " @Key, so it would not find"
+                                    + " the stored " + sample + " in store " + store + ". Undo that change, and copy"
+                                    + " the data to a new class. " + loss.howToAccept(name),
                     null);
         }
     }
 
-    /** Rejects a renamed enum constant that is a stored key, since objects are found only by its current name. */
-    private void checkKeyConstants(DurableClass type) {
-        Class<?> keyType = type.key() == null ? null : DurableClass.keyType(type.type());
-        if (keyType == null || !keyType.isEnum()) {
-            return;
+    /**
+     * Returns a stored key that no value of the key's type selects, while some value selects no object; otherwise null.
+     * For a type other than an enum, only one key is examined.
+     */
+    private @Nullable String lostKey(DurableClass type, String name, String sample) {
+        Class<?> keyType = Objects.requireNonNull(DurableClass.keyType(type.type()));
+        if (!keyType.isEnum()) {
+            return selects(type, keyType, sample) ? null : sample;
         }
-        DataLoss loss = new DataLoss(type, environment);
-        for (Field constant : keyType.getFields()) {
-            for (String former : EnumSerializer.formerNames(constant)) {
-                Identity stored = new Identity(type.name(), former);
-                if (constant.isEnumConstant() && contents.mayHaveState(stored) && !loss.isAccepted(type.name())) {
-                    throw new StateRecoveryException(
-                            "The stored " + stored + " in store " + store + " would not be found, since its key is now"
-                                    + " named " + constant.getName() + ", and @FormerNames does not apply to a @Key."
-                                    + " Restore the former name. " + loss.howToAccept(type.name()),
-                            null);
-                }
-            }
+        int constants = keyType.getEnumConstants().length;
+        List<String> keys = contents.keys(name, constants + MAX_LOST_CONSTANTS);
+        List<String> lost =
+                keys.stream().filter(each -> !selects(type, keyType, each)).toList();
+        return lost.isEmpty() || keys.size() - lost.size() == constants ? null : lost.getFirst();
+    }
+
+    private static boolean selects(DurableClass type, Class<?> keyType, String key) {
+        try {
+            return keyType == String.class || key.equals(type.text(KeyConstructors.parse(keyType, key)));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException unparsable) {
+            return false;
         }
     }
 
@@ -121,23 +163,17 @@ public final class UnclaimedNames {
     private void checkUnclaimed(String name, DurableClass newClass) {
         Descriptor stored = contents.describe(name);
         DataLoss loss = new DataLoss(newClass, environment);
-        if (stored == null || isStoredAs(stored.name(), name, newClass) || loss.isAccepted(name)) {
+        if (stored == null || isStoredAs(stored.name(), name, newClass, newClass.store()) || loss.isAccepted(name)) {
             return;
         }
-        if (Renames.resembles(newClass.type(), stored)) {
-            boolean isClassKnown =
-                    name.equals(stored.name()) || newClass.type().getName().equals(stored.name());
-            throw new StateRecoveryException(
-                    newClass.name() + " is new to store " + store + ", and resembles the stored " + name
-                            + ", whose objects no class recovers. If it was renamed or moved, annotate it with"
-                            + " @FormerNames("
-                            + (isClassKnown ? '"' + name + '"' : "{\"" + name + "\", \"" + stored.name() + "\"}")
-                            + "). " + loss.howToAccept(name),
-                    null);
-        }
-        if (CLASS_NAME.matcher(name).matches() && reported.add(name)) {
-            environment.publish(StoreCode.RECOVERY_CLASS_UNCLAIMED.at(store, name, newClass.name()));
-        }
+        boolean isClassKnown =
+                name.equals(stored.name()) || newClass.type().getName().equals(stored.name());
+        throw new StateRecoveryException(
+                newClass.name() + " is new to store " + store + ", which has objects of " + name
+                        + " that no class recovers. If the class was renamed or moved, annotate it with @FormerNames("
+                        + (isClassKnown ? '"' + name + '"' : "{\"" + name + "\", \"" + stored.name() + "\"}")
+                        + "). " + loss.howToAccept(name),
+                null);
     }
 
     /**
@@ -166,11 +202,14 @@ public final class UnclaimedNames {
         }
     }
 
-    /** Returns whether a class exists beside another one, and recovers the objects with a stored name. */
-    private static boolean isStoredAs(String className, String name, DurableClass other) {
+    /** Returns whether a class exists beside another one, and recovers the objects with a name in a store. */
+    private static boolean isStoredAs(String className, String name, DurableClass other, String inStore) {
         try {
             Class<?> type = Class.forName(className, false, other.type().getClassLoader());
-            return type.isAnnotationPresent(Checkpointed.class) && DurableClass.isNamed(type, name);
+            Checkpointed durable = type.getAnnotation(Checkpointed.class);
+            return durable != null
+                    && DurableClass.isNamed(type, name)
+                    && durable.store().equals(inStore);
         } catch (ClassNotFoundException gone) {
             return false;
         } catch (LinkageError existsButUnloadable) {

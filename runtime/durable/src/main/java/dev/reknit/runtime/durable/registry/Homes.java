@@ -5,6 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.backup.BackupExtension;
 import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.durable.format.StoredClasses;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.GracePeriod;
 import dev.reknit.runtime.durable.lifecycle.LocalHome;
@@ -14,7 +15,10 @@ import dev.reknit.runtime.durable.lifecycle.OtherStores;
 import dev.reknit.runtime.durable.lifecycle.StoreHome;
 import dev.reknit.runtime.durable.monitor.StoreMonitor;
 import dev.reknit.runtime.durable.replica.ReplicatedHome;
+import dev.reknit.runtime.durable.shared.SharedClasses;
 import dev.reknit.runtime.durable.shared.SharedHome;
+import dev.reknit.runtime.durable.shared.VersionedStore;
+import dev.reknit.runtime.store.Neighbours;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
@@ -123,6 +127,18 @@ final class Homes implements OtherStores {
     public @Nullable DurableStore ifOpen(String name) {
         LocalHome home = openedLocal(name);
         return home == null ? null : home.store();
+    }
+
+    @Override
+    public void inspect(String name, Neighbours neighbours, Consumer<StoredClasses> check) {
+        DurableStore open = ifOpen(name);
+        if (open != null) {
+            check.accept(open.context().contents());
+        } else if (neighbours.shared(name) instanceof VersionedStore versioned) {
+            check.accept(new SharedClasses(versioned));
+        } else {
+            neighbours.read(name, files -> check.accept(SharedClasses.index(files)));
+        }
     }
 
     private synchronized @Nullable LocalHome openedLocal(String name) {

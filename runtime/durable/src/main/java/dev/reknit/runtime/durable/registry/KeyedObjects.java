@@ -235,7 +235,8 @@ public final class KeyedObjects {
         if (constructor == null) {
             throw new IllegalArgumentException(type.type().getName()
                     + (hasKey()
-                            ? " " + KeyConstructors.MISSING + ". Pass a factory, or set one with Checkpoints.register"
+                            ? " " + KeyConstructors.missing(type.type())
+                                    + ". Pass a factory, or set one with Checkpoints.register"
                             : " has no constructor without parameters. Pass a factory"));
         }
         try {

@@ -90,7 +90,7 @@ final class References implements StateOwners {
         Constructor<?> constructor = KeyConstructors.of(type);
         if (constructor == null) {
             throw new StateReadException("The saved state refers to " + identity + ", which is not loaded, and "
-                    + KeyConstructors.MISSING + ". Construct it before " + from);
+                    + KeyConstructors.missing(type) + ". Construct it before " + from);
         }
         Environment environment = from.store().environment();
         Environment.Binding binding = Environment.current() == environment ? null : environment.bind();

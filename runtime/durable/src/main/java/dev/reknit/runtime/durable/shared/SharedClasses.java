@@ -8,12 +8,13 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The classes of a shared store. Reads the objects of other processes without disturbing them. Thread-safe. */
-record SharedClasses(VersionedStore store) implements StoredClasses {
+public record SharedClasses(VersionedStore store) implements StoredClasses {
     @Override
     public Set<String> names() {
         Set<String> names = new TreeSet<>();
@@ -22,10 +23,8 @@ record SharedClasses(VersionedStore store) implements StoredClasses {
     }
 
     @Override
-    public boolean mayHaveState(Identity identity) {
-        try (Store files = store.peek(new Member(identity.name(), identity.key()))) {
-            return files != null && index(files).mayHaveState(identity);
-        }
+    public List<String> keys(String name, int limit) {
+        return store.keys(name, /* after= */ null, limit);
     }
 
     @Override
@@ -50,7 +49,8 @@ record SharedClasses(VersionedStore store) implements StoredClasses {
         return null;
     }
 
-    private static StoreIndex index(Store files) {
+    /** Returns the index of a store that is only read. */
+    public static StoreIndex index(Store files) {
         return new StoreIndex(files).build(file -> {}, (position, type, data) -> {});
     }
 

@@ -169,7 +169,7 @@ public final class SharedHome extends StoreHome implements ViewContributor {
         this.store = store;
         this.environment = environment;
         this.unclaimed = store instanceof VersionedStore versioned
-                ? new UnclaimedNames(environment, store, new SharedClasses(versioned))
+                ? new UnclaimedNames(environment, store, new SharedClasses(versioned), others)
                 : null;
         this.monitoring = new StoreContext.Monitoring(new StoreMeters(
                 environment.metrics(),

@@ -491,7 +491,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     private boolean hasUncommittedInitializers() {
         DurableObject current = copy.durable();
-        return current.hasInitializedFields() && current != committedRecovery && !copy.hasEnded();
+        return current.needsSaving() && current != committedRecovery && !copy.hasEnded();
     }
 
     /**

@@ -166,7 +166,7 @@ public final class ObjectLoader implements ReadContext {
     private boolean hasSkippedField;
 
     /** Whether {@link AddedFields} applies to any object, so that the state has values which the store lacks. */
-    public boolean hasInitializedFields;
+    public boolean needsSaving;
 
     public ObjectLoader(StateTypes types) {
         this(types, null);
@@ -539,7 +539,7 @@ public final class ObjectLoader implements ReadContext {
         } else {
             serializer.load(made, reader);
         }
-        hasInitializedFields |=
+        needsSaving |=
                 reader.isMapped() && AddedFields.initialize(serializer, made, constructedSlots.get(slot), reader);
         if (serializer instanceof FieldsSerializer && type.descriptor.contents() == Contents.NONE) {
             libraryTables.add(made);

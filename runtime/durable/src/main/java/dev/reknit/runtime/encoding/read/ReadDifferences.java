@@ -159,6 +159,16 @@ public final class ReadDifferences {
                 : concat(found, List.of(new Difference(Effect.REJECTED, owner, describeCollapsed(loader.collapsed))));
     }
 
+    /** Returns whether a loader has read an object that was last saved by a version with a field that is now removed. */
+    public static boolean hasRemovedFields(ObjectLoader loader) {
+        for (StoredClass each : loader.stored().classes()) {
+            if (!Renames.removedFields(each).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static List<Difference> concat(List<Difference> first, List<Difference> second) {
         return second.isEmpty()
                 ? first

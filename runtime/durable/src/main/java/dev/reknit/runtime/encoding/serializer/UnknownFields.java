@@ -84,14 +84,14 @@ public final class UnknownFields {
 
         /**
          * Appends the unknown fields as extra levels (classes of the hierarchy), named after the classes that declared
-         * them, so that versions with those fields find them.
+         * them, so that versions with those fields find them. They follow the level of the class itself, which shows later versions that the fields were removed before.
          */
         private static Descriptor extend(Descriptor own, List<Kept> more) {
             List<Shape> levels = new ArrayList<>(own.levels());
             for (Kept each : more) {
                 Shape last = levels.getLast();
                 List<Shape.Field> fields = new ArrayList<>();
-                if (last.name().equals(each.level())) {
+                if (levels.size() > own.levels().size() && last.name().equals(each.level())) {
                     fields.addAll(levels.removeLast().fields());
                 }
                 fields.add(new Shape.Field(each.field().name(), each.field().type(), /* isFinal= */ false));

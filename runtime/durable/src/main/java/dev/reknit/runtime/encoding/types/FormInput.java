@@ -12,7 +12,6 @@ import java.io.ObjectInputStream;
 import java.io.ObjectInputValidation;
 import java.io.ObjectStreamClass;
 import java.io.OptionalDataException;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashSet;
@@ -164,11 +163,7 @@ final class FormInput extends ObjectInputStream {
         hasDroppedField = true;
         List<String> successors = level.fields().stream()
                 .filter(each -> !fields.containsKey(each.getName())
-                        && EnumSerializer.formerNames(each).stream().noneMatch(fields::containsKey)
-                        && MethodType.methodType(each.getType())
-                                .wrap()
-                                .returnType()
-                                .isInstance(fields.get(name)))
+                        && EnumSerializer.formerNames(each).stream().noneMatch(fields::containsKey))
                 .map(Field::getName)
                 .toList();
         if (!successors.isEmpty()) {

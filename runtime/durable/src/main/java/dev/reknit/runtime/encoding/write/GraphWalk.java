@@ -104,7 +104,7 @@ public final class GraphWalk {
     }
 
     /** Queues an object, unless the walk has reached it before. */
-    private void meet(Object object) {
+    void meet(Object object) {
         long number = table.number(object);
         if (number == 0) {
             metUnnumbered |= table.reportsWrites(object) && !SaveableSerializer.isOwner(object);

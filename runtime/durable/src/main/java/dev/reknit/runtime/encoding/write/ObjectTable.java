@@ -110,6 +110,9 @@ public final class ObjectTable extends Numbers {
     /** Whether a journal record is being encoded, so that lookups add to {@link #referred}. */
     private boolean gathersReferred;
 
+    /** Also receives these numbers; may be null. */
+    private @Nullable LongConsumer onReferred;
+
     // ---- data of single features, which the numbering does not depend on
 
     /**
@@ -390,14 +393,20 @@ public final class ObjectTable extends Numbers {
     // ---- the saved objects that the journal refers to
 
     /** Sets whether to record the already saved objects that encodings refer to. */
-    public void gatherReferred(boolean now) {
+    public void gatherReferred(boolean now, @Nullable LongConsumer listener) {
         gathersReferred = now;
+        if (onReferred != listener) {
+            onReferred = listener;
+        }
     }
 
     /** Adds the number of a saved object to {@link #referred} if a journal record is being encoded, and returns it. */
     private long noteReferred(long number) {
         if (gathersReferred) {
             referred.add(number);
+            if (onReferred != null) {
+                onReferred.accept(number);
+            }
         }
         return number;
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding.write;
 
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +29,12 @@ public final class ReflectiveWriteScan {
     public ReflectiveWriteScan(ObjectTable table, Object root) {
         this.table = table;
         this.walk = new GraphWalk(table, root);
+    }
+
+    /** Creates a scan of some parts, and of those that they lead to. */
+    public ReflectiveWriteScan(ObjectTable table, List<Object> parts) {
+        this(table, parts.getFirst());
+        parts.forEach(walk::meet);
     }
 
     /**

@@ -17,6 +17,9 @@ public interface SharedStoreLocator {
     /** Returns whether a location is a whole shared store. */
     boolean isShared(String place);
 
+    /** Returns whether a place names an object of a shared store that its database does not have. */
+    boolean lacksStoreOfObject(String place);
+
     /** Returns the object of a shared store that a location names, whether or not it exists; null for any other. */
     @Nullable
     Member object(String place);
