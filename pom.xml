@@ -488,7 +488,7 @@
                             <reknit.slow>${reknit.slow}</reknit.slow>
                             <reknit.seed>${reknit.seed}</reknit.seed>
                             <!-- Many of these tests are about the locations that an application configures. -->
-                            <junit.platform.execution.listeners.deactivate>dev.reknit.runtime.store.TestRuns</junit.platform.execution.listeners.deactivate>
+                            <junit.platform.execution.listeners.deactivate>dev.reknit.runtime.store.TestRunListener</junit.platform.execution.listeners.deactivate>
                         </systemPropertyVariables>
                         <trimStackTrace>false</trimStackTrace>
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>

@@ -176,6 +176,9 @@
                                         <exclude>META-INF/net.bytebuddy/**</exclude>
                                         <exclude>dev/reknit/weaver/ReknitPlugin*</exclude>
                                         <exclude>net/bytebuddy/build/**</exclude>
+                                        <!-- The boot class path has no JUnit. -->
+                                        <exclude>dev/reknit/runtime/store/TestRunListener*</exclude>
+                                        <exclude>META-INF/services/org.junit.*</exclude>
                                         <exclude>META-INF/native-image/**</exclude>
                                         <exclude>META-INF/proguard/**</exclude>
                                         <!-- Libraries for Windows that attach without the JDK's own module. -->

@@ -2,12 +2,15 @@ package dev.reknit.cli.command;
 
 import dev.reknit.cli.inspect.SavedRuns;
 import dev.reknit.cli.inspect.StoreInventory;
+import dev.reknit.cli.location.ApplicationClasses;
 import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.runtime.durable.check.CheckReport;
 import dev.reknit.runtime.encoding.read.CallDecoding;
+import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.store.RunReader;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.store.RunStore.Address;
 import dev.reknit.workflow.internal.values.Values;
 import java.nio.ByteBuffer;
@@ -15,12 +18,14 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds renamed fields in the values of unfinished runs and in unread messages, for {@code reknit check}. */
-record RunsCheck(ClassLoader build, CheckReport report) {
+/** Finds renamed workflows, and renamed fields in the values of unfinished runs and in unread messages, for {@code reknit check}. */
+record RunsCheck(ApplicationClasses build, CheckReport report) {
     /** Checks an unshared store. It is read twice, so that the values of ended runs are not retained. */
     void check(StoreView view, StoreLocation place) {
         StoreInventory inventory = StoreInventory.of(view);
-        Set<Address> open = unfinished(new SavedRuns(view, inventory, place));
+        SavedRuns runs = new SavedRuns(view, inventory, place);
+        checkNames(runs);
+        Set<Address> open = unfinished(runs);
         if (!open.isEmpty()) {
             check(
                     SavedRuns.withValues(view, inventory, place, (name, key) -> open.contains(new Address(name, key))),
@@ -29,7 +34,20 @@ record RunsCheck(ClassLoader build, CheckReport report) {
     }
 
     void check(RunReader runs) {
+        checkNames(runs);
         check(runs, unfinished(runs));
+    }
+
+    private void checkNames(RunReader runs) {
+        runs.counts().stream()
+                .map(RunStore.Count::name)
+                .distinct()
+                .filter(each -> !build.workflows().contains(each))
+                .forEach(each -> report.add(new Difference(
+                        Difference.Effect.UNCLAIMED,
+                        each,
+                        "No workflow has the name of these runs. If it was renamed or moved, give it"
+                                + " @Workflow(name = \"" + each + "\").")));
     }
 
     private void check(RunReader runs, Set<Address> open) {

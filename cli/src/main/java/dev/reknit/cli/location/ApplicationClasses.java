@@ -1,10 +1,12 @@
 package dev.reknit.cli.location;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Workflow;
 import dev.reknit.cli.exit.CannotException;
 import dev.reknit.runtime.durable.DurableGate;
 import dev.reknit.runtime.durable.check.BuildException;
 import dev.reknit.runtime.internal.Locations;
+import dev.reknit.workflow.internal.execution.Operation;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,6 +40,7 @@ public final class ApplicationClasses extends URLClassLoader {
 
     private final Set<Path> entries = new LinkedHashSet<>();
     private final Set<Class<?>> durable = new LinkedHashSet<>();
+    private final Set<String> workflows = new LinkedHashSet<>();
     private @Nullable BuildException notLoaded;
 
     private ApplicationClasses() {
@@ -172,15 +175,35 @@ public final class ApplicationClasses extends URLClassLoader {
     /** A class that inherits the annotation does not name it, but has a gate if it is woven. */
     private void examine(String file, byte[] bytes) {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
+        String name = file.substring(0, file.length() - SUFFIX.length()).replace('/', '.');
+        if (text.contains(Workflow.class.descriptorString())) {
+            addWorkflows(name);
+        }
         if (text.contains(Checkpointed.class.descriptorString())
                 || text.contains(DurableGate.class.descriptorString())) {
-            String name = file.substring(0, file.length() - SUFFIX.length()).replace('/', '.');
             // A class file is misplaced if the class path has a folder above its root.
             Class<?> type = text.contains(name.replace('.', '/')) ? durable(name) : null;
             if (type != null) {
                 durable.add(type);
             }
         }
+    }
+
+    private void addWorkflows(String className) {
+        try {
+            Stream.of(Class.forName(className, false, this).getDeclaredMethods())
+                    .flatMap(each -> Stream.ofNullable(Operation.workflowName(each)))
+                    .forEach(workflows::add);
+        } catch (ClassNotFoundException misplaced) {
+            // The class path has a folder above its root.
+        } catch (LinkageError failure) {
+            notLoaded = notLoaded == null ? BuildException.notLoaded(className, failure) : notLoaded;
+        }
+    }
+
+    /** Returns the stored names of the application's workflows. */
+    public Set<String> workflows() {
+        return workflows;
     }
 
     /** Returns the class with a name if it is a durable class of the application; otherwise null. */
@@ -210,7 +233,7 @@ public final class ApplicationClasses extends URLClassLoader {
         if (notLoaded != null) {
             throw notLoaded;
         }
-        if (durable.isEmpty()) {
+        if (durable.isEmpty() && workflows.isEmpty()) {
             throw new CannotException("The class path has no durable class. Name the application's jar, or the folder"
                     + " at the root of its packages, such as target/classes.");
         }

@@ -3,6 +3,7 @@ package dev.reknit.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.cli.Reknit;
+import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Backups;
 import dev.reknit.runtime.store.Stores;
@@ -67,10 +68,12 @@ class PostgresBackupTest {
             environment.configuration().set("reknit.store.default.shared", "on");
             environment.configuration().set("reknit.store.default.name", "carts");
             deposit(3);
-            List<String> places = reknit("backup", url + "#carts", "--to", backups)
-                    .lines()
-                    .map(each -> each.replaceAll(".*#|: \\d+ files.*", ""))
-                    .toList();
+            // Earlier releases have backed up each object by itself.
+            List<String> places = new StoreLocation(url + "#carts")
+                    .objects().values().stream()
+                            .map(each -> each.text().replaceAll(".*#", ""))
+                            .toList();
+            places.forEach(each -> reknit("backup", url + "#" + each, "--to", backups));
             assertThat(places).hasSize(2).doesNotHaveDuplicates();
             deposit(4);
             stores.close();

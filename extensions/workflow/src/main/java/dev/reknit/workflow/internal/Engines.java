@@ -139,9 +139,6 @@ public final class Engines {
             }
             all.put(operation.versionedName(), other != null ? other : new ServedWorkflow(engine, operation, receiver));
         }
-        List<String> names =
-                all.values().stream().map(each -> each.operation.name()).toList();
-        all.values().forEach(each -> each.unclaimed.check(names));
         all.values().forEach(each -> each.engine.add(each));
         return new Registration(List.copyOf(all.values()));
     }

@@ -41,6 +41,9 @@ public final class LockWait {
     private static final long FIRST_CHECK_WITH_MONITOR_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The end of a pause searches the lock's whole queue, so pauses grow with the number of waiting threads. */
+    private static final long PAUSE_PER_WAITER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     /** The time after which a wait is reported, and a {@link #suspect} counts as deadlocked. */
     private static final long LONG_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -137,6 +140,7 @@ public final class LockWait {
                 if (tryBypass(bypass)) {
                     return false;
                 }
+                pause = hasMonitor ? pause : Math.max(pause, Waiter.count() * PAUSE_PER_WAITER_NANOS);
                 try {
                     if (lock.tryLock(Math.min(pause, remainingNanos(now)), TimeUnit.NANOSECONDS)) {
                         return true;

@@ -60,6 +60,11 @@ public final class Waiter implements AutoCloseable {
         return register(new Waiter(awaited, doing, /* givesWay= */ true));
     }
 
+    /** Returns the number of waiting threads. */
+    static int count() {
+        return ALL.size();
+    }
+
     private static Waiter register(Waiter waiter) {
         ALL.put(waiter.thread.threadId(), waiter);
         return waiter;

@@ -13,26 +13,21 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.platform.launcher.TestExecutionListener;
-import org.junit.platform.launcher.TestPlan;
 
 /**
  * Keeps a JVM that runs tests away from the application's stores and locks. Each store gets a temporary folder, unless
- * the test has set its location in code. JUnit finds this listener by itself.
+ * the test has set its location in code.
  *
  * @hidden Internal; not part of the API.
  */
-@SuppressWarnings("exports")
-public final class TestRuns implements TestExecutionListener {
+public final class TestRuns {
     private static final Map<String, Path> FOLDERS = new ConcurrentHashMap<>();
     private static final AtomicBoolean DELETES_AT_EXIT = new AtomicBoolean();
 
-    /** Called by the service loader. */
-    public TestRuns() {}
+    private TestRuns() {}
 
-    /** The redirection outlasts the tests, as do their static fields and threads. */
-    @Override
-    public void testPlanExecutionStarted(TestPlan tests) {
+    /** Begins the redirection, which outlasts the tests, as do their static fields and threads. */
+    public static void begin() {
         TestSettings.beginTests();
         Stores.redirectByDefault(new StoreRedirection(
                 TestSettings::isOfRunningTest,

@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -82,6 +84,13 @@ final class ShippingTrial {
             Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
             RecordedEvents events = new RecordedEvents();
             environment.add(events);
+            environment
+                    .configuration()
+                    .set(
+                            "reknit.store.default.acceptLoss",
+                            IntStream.rangeClosed(1, RELEASES)
+                                    .mapToObj(each -> "com.acme.shipping.Parcel.label" + each)
+                                    .collect(Collectors.joining(", ")));
             try (Environment.Binding bound = environment.bind();
                     Environment.Binding verified = VerificationMode.enable(environment, size.verification)) {
                 run(environment, events, run);

@@ -310,17 +310,14 @@ final class RestartMistakes {
                             MERGED,
                             "To continue with com.acme.Self$Data, remove \"com.acme.Self$Old\" from @FormerNames",
                             "2",
-                            replace("@FormerNames(\"com.acme.Self$Old\")", accepted("RECOVERY_CLASS_UNCLAIMED"))),
+                            replace("@FormerNames(\"com.acme.Self$Old\")", "")),
                     upgrade(
                             "FormerState",
                             TWO_STATES,
                             MERGED,
                             "to continue with the other, give the class @Checkpointed(name = \"com.acme.Self$Old\")",
                             "12",
-                            replace(
-                                    "@Checkpointed",
-                                    accepted("RECOVERY_CLASS_UNCLAIMED")
-                                            + "@Checkpointed(name = \"com.acme.Self$Old\")")),
+                            replace("@Checkpointed", "@Checkpointed(name = \"com.acme.Self$Old\")")),
                     upgrade(
                             "Referring",
                             plain("""

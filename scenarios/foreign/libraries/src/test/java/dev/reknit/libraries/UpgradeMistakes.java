@@ -275,7 +275,7 @@ final class UpgradeMistakes {
                             "Unclaimed",
                             caller("data.step();", TALLY),
                             caller("data.step();", TALLY).replace("Data", "Info"),
-                            "resembles the stored com.acme.Self$Data|@FormerNames",
+                            "has objects of com.acme.Self$Data|@FormerNames",
                             "2",
                             caller("data.step();", TALLY)
                                     .replace("Data", "Info")
@@ -285,7 +285,7 @@ final class UpgradeMistakes {
                             caller("data.step();", TALLY.replace("tally", "before")),
                             caller("data.step();", TALLY.replace("tally", "after"))
                                     .replace("Data", "Info"),
-                            "RECOVERY_CLASS_UNCLAIMED|Self$Data|@FormerNames",
+                            "has objects of com.acme.Self$Data|@FormerNames",
                             "2",
                             caller("data.step();", "@FormerNames(\"before\") " + TALLY.replace("tally", "after"))
                                     .replace("Data", "Info")

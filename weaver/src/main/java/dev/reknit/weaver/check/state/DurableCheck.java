@@ -168,7 +168,8 @@ public final class DurableCheck {
                     "is on a local or anonymous class, whose name is not stable, so that its objects"
                             + " could not be found again; make it a top-level or static nested class");
         } else if (type.fields().stream()
-                .anyMatch(each -> each.isGenerated() && each.name().startsWith("this$"))) {
+                .anyMatch(each -> (each.access() & Opcodes.ACC_SYNTHETIC) != 0
+                        && each.name().startsWith("this$"))) {
             problems.error(
                     at,
                     "is on an inner class, which would save its outer instance, and overwrite it at recovery; declare"

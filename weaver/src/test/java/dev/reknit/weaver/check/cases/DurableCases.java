@@ -158,8 +158,8 @@ final class DurableCases {
                 + " so that changes of members are neither saved nor rolled back; keep that in the durable"
                 + " object, or mark it @Ephemeral",
         "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Node.NIL,"
-                + " which is recovered as a copy, since its class has fields that are not final; do not"
-                + " compare it by ==, and use null or a field of the durable object in its place; or, to save a"
+                + " which is recovered as a copy that does not equal it, since its class has fields that are not final;"
+                + " use null or a field of the durable object in its place; or, to save a"
                 + " constant that never changes by its name, add to reknit.properties on the class path:"
                 + " reknit/constants = dev.reknit.weaver.check.cases.DurableCases$Node.NIL",
         "warning: @Checkpointed: may refer to"

@@ -14,8 +14,18 @@ public final class Registration implements Workflows.Serving {
         this.workflows = workflows;
     }
 
-    /** Lets the engine claim the runs of these workflows. */
+    /**
+     * Lets the engine claim the runs of these workflows.
+     *
+     * @throws dev.reknit.StateRecoveryException if one of them may have been renamed; none is served then
+     */
     public void resume() {
+        try {
+            workflows.forEach(each -> each.unclaimed.check());
+        } catch (RuntimeException refused) {
+            close();
+            throw refused;
+        }
         for (ServedWorkflow each : workflows) {
             each.resume();
             each.engine.wake(each.operation.name());

@@ -36,7 +36,7 @@ public final class ServedWorkflow extends WorkflowVersion {
     private static final Duration CANCELLATION_WAIT = Duration.ofSeconds(10);
 
     public final Engine engine;
-    public final UnclaimedRuns unclaimed;
+    final UnclaimedRuns unclaimed;
     final Set<Execution> executions = ConcurrentHashMap.newKeySet();
     /** Whether the registration has allowed background executions. Direct calls work before that. */
     private volatile boolean resumed;

@@ -7,6 +7,7 @@ import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.store.RunStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,18 +19,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first record of a run names the class of its workflow. If no run of a name does, only the application can show
  * that the workflow still exists, by serving it before the new workflow starts a run.
- *
- * @hidden Internal; not part of the API.
  */
-public final class UnclaimedRuns {
+final class UnclaimedRuns {
     /** The number of runs of a name that are searched for the name of a class. */
     private static final int SAMPLES = 8;
 
     private final Engine engine;
     private final Operation operation;
 
-    /** The stored names whose class is unknown, and that were not served at the last check. */
-    private volatile List<String> unknown = List.of();
+    /** The stored names whose class is unknown, and that were not served at the last check; null before the first. */
+    private volatile @Nullable List<String> unknown;
 
     UnclaimedRuns(Engine engine, Operation operation) {
         this.engine = engine;
@@ -37,16 +36,20 @@ public final class UnclaimedRuns {
     }
 
     /**
-     * Checks the workflow before it is served.
+     * Checks the workflow, unless that has been done.
      *
-     * @param servedWithIt the names of the receiver's workflows
      * @throws StateRecoveryException if the class of a stored workflow no longer has it
      */
-    public void check(List<String> servedWithIt) {
+    void check() {
+        if (unknown == null) {
+            unknown = findUnknown();
+        }
+    }
+
+    private List<String> findUnknown() {
         RunStore store = engine.store;
-        if (isServed(operation.name())
-                || !store.list(operation.name(), /* state= */ null, "", "", 1).isEmpty()) {
-            return;
+        if (!store.list(operation.name(), /* state= */ null, "", "", 1).isEmpty()) {
+            return List.of();
         }
         Set<String> accepted = Stores.of(engine.environment)
                 .acceptedLosses(operation.workflow().store(), operation.values.loader);
@@ -55,7 +58,7 @@ public final class UnclaimedRuns {
                 .filter(each -> operation.hasKey() || !each.state().hasEnded())
                 .map(RunStore.Count::name)
                 .distinct()
-                .filter(each -> !servedWithIt.contains(each) && !isServed(each) && !accepted.contains(each))
+                .filter(each -> !isServed(each) && !accepted.contains(each))
                 .toList();
         List<String> withoutClass = new ArrayList<>();
         for (String each : candidates) {
@@ -66,13 +69,15 @@ public final class UnclaimedRuns {
                 throw rejection(each);
             }
         }
-        unknown = withoutClass;
+        return withoutClass;
     }
 
-    /** Throws if a stored workflow of an unknown class is still not served. */
-    public void checkUnserved() {
-        if (!unknown.isEmpty()) {
-            for (String each : unknown) {
+    /** Also throws if a stored workflow of an unknown class is still not served. */
+    void checkUnserved() {
+        check();
+        List<String> names = Objects.requireNonNull(unknown);
+        if (!names.isEmpty()) {
+            for (String each : names) {
                 if (!isServed(each)) {
                     throw rejection(each);
                 }
@@ -95,7 +100,7 @@ public final class UnclaimedRuns {
     }
 
     /** Returns whether a class exists, and declares the workflow with a name. */
-    public static boolean declares(String className, String name, @Nullable ClassLoader loader) {
+    private static boolean declares(String className, String name, @Nullable ClassLoader loader) {
         try {
             return Stream.of(Class.forName(className, false, loader).getDeclaredMethods())
                     .anyMatch(each -> name.equals(Operation.workflowName(each)));

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,33 +75,25 @@ public final class UnclaimedNames {
     }
 
     private void checkNewClass(DurableClass type, Set<String> names) {
-        for (String each : names) {
-            boolean isClaimed = claimed.contains(each)
-                    || each.startsWith("reknit.")
-                    || isStoredAs(each, each, type, type.store())
-                    || names.stream().anyMatch(successor -> isStoredAs(successor, each, type, type.store()));
-            if (!isClaimed) {
-                checkUnclaimed(each, type);
-            }
-        }
+        checkAllAreClaimed(type, type.store(), contents, names);
         Neighbours neighbours =
                 Stores.of(environment).neighbours(type.store(), type.type().getClassLoader());
-        Set<String> otherNames = neighbours.names();
-        if (!otherNames.isEmpty() && !new DataLoss(type, environment).isAccepted(type.name())) {
-            otherNames.forEach(each -> others.inspect(each, neighbours, there -> checkIsNotIn(each, there, type)));
+        for (String each : neighbours.names()) {
+            others.inspect(each, neighbours, there -> checkAllAreClaimed(type, each, there, there.names()));
         }
     }
 
-    private void checkIsNotIn(String otherStore, StoredClasses there, DurableClass type) {
-        for (String name : there.names()) {
-            Descriptor stored = DurableClass.isNamed(type.type(), name) ? there.describe(name) : null;
-            if (stored != null && !isStoredAs(stored.name(), name, type, otherStore)) {
-                throw new StateRecoveryException(
-                        type.name() + " is new to store " + type.store() + ", and store " + otherStore
-                                + " has objects of " + name + ". Keep @Checkpointed(store = \"" + otherStore
-                                + "\"), and copy the data to a new class. "
-                                + new DataLoss(type, environment).howToAccept(type.name()),
-                        null);
+    private void checkAllAreClaimed(DurableClass newClass, String inStore, StoredClasses stored, Set<String> names) {
+        for (String each : names) {
+            boolean isClaimed = (stored == contents && claimed.contains(each))
+                    || each.startsWith("reknit.")
+                    || isStoredAs(each, each, newClass, inStore)
+                    || Stream.concat(
+                                    names.stream(),
+                                    Stream.ofNullable(newClass.types().successor(each)))
+                            .anyMatch(successor -> isStoredAs(successor, each, newClass, inStore));
+            if (!isClaimed) {
+                checkUnclaimed(each, newClass, inStore, stored);
             }
         }
     }
@@ -160,19 +153,30 @@ public final class UnclaimedNames {
     }
 
     /** Only the stored state knows the class of a custom name. */
-    private void checkUnclaimed(String name, DurableClass newClass) {
-        Descriptor stored = contents.describe(name);
+    private void checkUnclaimed(String name, DurableClass newClass, String inStore, StoredClasses there) {
         DataLoss loss = new DataLoss(newClass, environment);
-        if (stored == null || isStoredAs(stored.name(), name, newClass, newClass.store()) || loss.isAccepted(name)) {
+        boolean isAccepted = loss.isAccepted(name)
+                || Stores.of(environment)
+                        .acceptedLosses(inStore, newClass.type().getClassLoader())
+                        .contains(name);
+        Descriptor stored = isAccepted ? null : there.describe(name);
+        if (stored == null || isStoredAs(stored.name(), name, newClass, inStore)) {
             return;
         }
         boolean isClassKnown =
                 name.equals(stored.name()) || newClass.type().getName().equals(stored.name());
+        String formerNames = "@FormerNames("
+                + (isClassKnown ? '"' + name + '"' : "{\"" + name + "\", \"" + stored.name() + "\"}") + ")";
+        String remedy = there == contents
+                ? "If the class was renamed or moved, annotate it with " + formerNames
+                : "If they are its objects, keep @Checkpointed(store = \"" + inStore + "\")"
+                        + (DurableClass.isNamed(newClass.type(), name) ? "" : " and add " + formerNames)
+                        + "; to change the store, copy the data to a new class";
         throw new StateRecoveryException(
-                newClass.name() + " is new to store " + store + ", which has objects of " + name
-                        + " that no class recovers. If the class was renamed or moved, annotate it with @FormerNames("
-                        + (isClassKnown ? '"' + name + '"' : "{\"" + name + "\", \"" + stored.name() + "\"}")
-                        + "). " + loss.howToAccept(name),
+                newClass.name() + " is new to store " + store
+                        + (there == contents ? ", which" : ", and store " + inStore)
+                        + " has objects of " + name + " that no class recovers. " + remedy + ". "
+                        + loss.howToAccept(name),
                 null);
     }
 

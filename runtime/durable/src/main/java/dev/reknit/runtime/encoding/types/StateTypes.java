@@ -625,4 +625,9 @@ public final class StateTypes {
     public static @Nullable StateCodec<?> codecOf(Class<?> type) {
         return Codecs.of(type) instanceof CodecSerializer<?> serializer ? serializer.codec : null;
     }
+
+    /** Returns the name of the class that declares a former name, according to the build; null if there is none. */
+    public @Nullable String successor(String formerName) {
+        return renamed.successor(formerName);
+    }
 }

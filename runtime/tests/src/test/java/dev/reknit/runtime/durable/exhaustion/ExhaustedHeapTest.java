@@ -3,10 +3,17 @@ package dev.reknit.runtime.durable.exhaustion;
 import static dev.reknit.runtime.durable.exhaustion.Child.require;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Durability;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.exhaustion.Visits.Kind;
+import dev.reknit.runtime.store.RecordWriter;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,24 +21,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The heap is really full for a while, and then free again. */
 @Tag("integration")
 class ExhaustedHeapTest {
     private static final String OPTIONS = "-Xmx16m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
-    /** Each call has its own JVM, since the store fails if its writer runs while the heap is full. */
     @ParameterizedTest
-    @EnumSource
-    void callThatReturnsWithoutHeap_releasesItsLock(Kind kind, @TempDir Path folder) throws Exception {
-        Child.assertPasses(folder, OPTIONS, ReturningCall.class, kind);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void callThatThrowsWithoutHeap_releasesItsLock(Kind kind, @TempDir Path folder) throws Exception {
-        Child.assertPasses(folder, OPTIONS, ThrowingCall.class, kind);
+    @ValueSource(booleans = {false, true})
+    void callsThatEndWithoutHeap_releaseTheirLocks_andTheStoreGoesOn(boolean isEncrypted, @TempDir Path folder)
+            throws Exception {
+        Path keys = Files.createTempFile(folder, "keys", ""); // Only its owner can read it.
+        Files.writeString(keys, "k1 = " + Base64.getEncoder().encodeToString(new byte[32]));
+        String encryption = isEncrypted ? " -Dreknit.store.default.encryption=file:" + keys.getFileName() : "";
+        Child.assertPasses(
+                folder,
+                OPTIONS + encryption + encryption.replace("default", "small")
+                        + " -Dreknit.store.small.segmentBytes=65536",
+                Calls.class,
+                "");
     }
 
     @Test
@@ -67,12 +76,6 @@ class ExhaustedHeapTest {
         }
     }
 
-    private static void checkVisit(Kind kind, Runnable end) {
-        Visits visits = new Visits("v");
-        Visits.visit(visits, kind, () -> {});
-        check(visits, () -> Visits.visit(visits, kind, end));
-    }
-
     private static void check(Object object, Runnable call) {
         try {
             call.run();
@@ -83,23 +86,50 @@ class ExhaustedHeapTest {
         require(!Visits.isLeftOpen(object), "left open");
     }
 
-    static final class ReturningCall {
-        private ReturningCall() {}
-
-        public static void main(String[] arguments) {
-            Child.run(() -> checkVisit(Kind.valueOf(arguments[0]), Ballast::fill));
-        }
-    }
-
-    static final class ThrowingCall {
-        private ThrowingCall() {}
+    static final class Calls {
+        private Calls() {}
 
         public static void main(String[] arguments) {
             IllegalStateException declined = new IllegalStateException("declined");
-            Child.run(() -> checkVisit(Kind.valueOf(arguments[0]), () -> {
+            Runnable throwing = () -> {
                 Ballast.fill();
                 throw declined;
-            }));
+            };
+            Child.run(() -> {
+                int number = 0;
+                for (Kind kind : Kind.values()) {
+                    for (Runnable end : List.of(Ballast::fill, throwing)) {
+                        Visits visits = new Visits("v" + number++);
+                        Visits.visit(visits, kind, () -> {});
+                        check(visits, () -> Visits.visit(visits, kind, end));
+                        awaitStore();
+                    }
+                }
+                // The writer's thread meets the full heap with records that nobody awaits, and begins new segments.
+                Store store = Stores.of(Environment.current()).named("small");
+                byte[] bytes = new byte[5_000];
+                RecordWriter data = buffer -> buffer.put(bytes);
+                for (int round = 0; round < 6; round++) {
+                    long last = store.append(1, data, Durability.SYNC);
+                    for (int i = 0; i < 20; i++) {
+                        last = store.append(1, data, Durability.ASYNC);
+                    }
+                    Ballast.fill();
+                    Ballast.release();
+                    while (store.durable() < last) {
+                        require(store.failure() == null, "" + store.failure());
+                        Thread.yield();
+                    }
+                }
+            });
+        }
+
+        private static void awaitStore() {
+            Store store = Stores.of(Environment.current()).named(Stores.DEFAULT);
+            while (store.outage() != null) {
+                Thread.yield();
+            }
+            require(store.failure() == null, "" + store.failure());
         }
     }
 

@@ -142,19 +142,19 @@ class MovedPartsTest {
     }
 
     @Test
-    void sharedPart_isSavedByBoth_andRejectedInAtomicCalls() {
+    void sharedPart_isSavedByBoth_andItsChangeIsRejected() {
         run(End.KILLED, (from, to) -> {
             to.in(0, from.parcel(0));
-            to.scan(0);
-            to.measure(0);
-            from.weigh(0);
+            to.measure(0); // An array has no mark that names its owners.
             to.in(1, new Parcel());
 
+            assertThatThrownBy(() -> to.scan(0)).isInstanceOf(RefusedCallException.class);
+            assertThatThrownBy(() -> from.weigh(0)).isInstanceOf(RefusedCallException.class);
             assertThatThrownBy(() -> Depot.scanAtomically(to, 0)).isInstanceOf(RefusedCallException.class);
         });
 
-        assertThat(recovered("from", 0)).isEqualTo("1 [to] [1]");
-        assertThat(recovered("to", 0)).isEqualTo("1 [to] [1]");
+        assertThat(recovered("from", 0)).isEqualTo("0 [] [1]");
+        assertThat(recovered("to", 0)).isEqualTo("0 [] [1]");
     }
 
     @ParameterizedTest
