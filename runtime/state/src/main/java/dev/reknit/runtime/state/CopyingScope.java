@@ -131,7 +131,7 @@ abstract class CopyingScope extends Scope {
                 copy(each);
             }
             copyArgumentsOwnedBy(each, arguments);
-            if (StateRoots.isEntity(each) || each instanceof RandomAccess) {
+            if (each != null && (StateRoots.isEntity(each) || each instanceof RandomAccess)) {
                 log.roots.addArgument(each);
             }
             touchUnlocked(each);

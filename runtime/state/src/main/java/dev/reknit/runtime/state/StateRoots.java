@@ -51,7 +51,7 @@ public final class StateRoots {
 
     /** Called on entry to a checkpointed method. A tracked argument is an entity. */
     public static void argument(@Nullable Object argument, UndoLog log) {
-        if (isEntity(argument)) {
+        if (argument != null && isEntity(argument)) {
             log.roots.add(argument);
             log.roots.addArgument(argument);
         }
