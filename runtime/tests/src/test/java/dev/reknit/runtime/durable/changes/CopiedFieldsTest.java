@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
+import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -48,7 +49,7 @@ class CopiedFieldsTest {
         public int price;
     }
 
-    @Checkpointed(name = "hall", journal = JournalMode.CALLS)
+    @Checkpointed(name = "hall", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     public static class Hall {
         public static final String NOBODY = "nobody";
 
@@ -98,7 +99,7 @@ class CopiedFieldsTest {
      * Its list is copied with all elements at first. After recovery it is tracked, and copies only the elements that it
      * returns.
      */
-    @Checkpointed(name = "annex", journal = JournalMode.CALLS)
+    @Checkpointed(name = "annex", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     static final class Annex {
         private final Wing wing = new Wing();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
+import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -34,7 +35,7 @@ class CopiedValuesTest {
         DATE
     }
 
-    @Checkpointed(name = "minutes", journal = JournalMode.CALLS)
+    @Checkpointed(name = "minutes", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     @SuppressWarnings({"JavaUtilDate", "JdkObsolete"}) // The subject of the test.
     static final class Minutes {
         private final StringBuilder text = new StringBuilder("at ");

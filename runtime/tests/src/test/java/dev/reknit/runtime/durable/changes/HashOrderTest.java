@@ -7,6 +7,7 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
+import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -46,7 +47,7 @@ class HashOrderTest {
     /** Makes a replay give the same values to other keys, as another iteration order would. */
     private static final AtomicBoolean BACKWARDS = new AtomicBoolean();
 
-    @Checkpointed(name = "club", journal = JournalMode.CALLS)
+    @Checkpointed(name = "club", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     static final class Club {
         private final Map<Integer, Integer> fixedMap = new HashMap<>();
         private final Map<Integer, Integer> fixedCopy = new HashMap<>();
@@ -135,7 +136,7 @@ class HashOrderTest {
         }
     }
 
-    @Checkpointed(name = "bill", journal = JournalMode.CALLS)
+    @Checkpointed(name = "bill", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     static final class Bill {
         private final List<Map<String, Long>> kinds = new ArrayList<>();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
+import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -56,7 +57,7 @@ class PlainCollectionsTest {
         int id;
     }
 
-    @Checkpointed(name = "desk", journal = JournalMode.CALLS)
+    @Checkpointed(name = "desk", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     static final class Desk {
         private final List<Integer> fixed = numbers().collect(Collectors.toList());
         private List<Integer> list = List.of();

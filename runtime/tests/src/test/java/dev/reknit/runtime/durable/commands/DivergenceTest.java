@@ -12,6 +12,7 @@ import dev.reknit.runtime.durable.Shelf;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class DivergenceTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    @Checkpointed(name = "tickets", journal = JournalMode.CALLS)
+    @Checkpointed(name = "tickets", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     static class Tickets extends Shelf {
         Tickets() {
             super("main");
@@ -43,7 +44,11 @@ class DivergenceTest {
         }
     }
 
-    @Checkpointed(name = "tickets", onDivergence = OnDivergence.REFUSE, journal = JournalMode.CALLS)
+    @Checkpointed(
+            name = "tickets",
+            onDivergence = OnDivergence.REFUSE,
+            journal = JournalMode.CALLS,
+            onDivergence = OnDivergence.LOG)
     static final class Strict extends Tickets {}
 
     private void openThree(Supplier<Tickets> constructor) {
@@ -104,6 +109,36 @@ class DivergenceTest {
         try (World world = new World(disk)) {
             assertThat(new Strict().things()).hasToString("{1=a, 2=b, 3=c}");
             assertThat(world.events(RecoveryEvent.Diverged.class)).isEmpty();
+        }
+    }
+
+    @Checkpointed(journal = JournalMode.CALLS)
+    static final class Payments {
+        private static final AtomicLong FEE = new AtomicLong();
+
+        private long paid;
+
+        @Journaled
+        void pay() {
+            paid += FEE.get();
+        }
+    }
+
+    @Test
+    void divergedCommand_neverBecomesTheDataByDefault() {
+        SimulatedDisk own = new SimulatedDisk();
+        World world = new World(own);
+        Payments.FEE.set(100);
+        new Payments().pay();
+        world.crash(own, 0);
+
+        try (World _ = new World(own)) {
+            Payments.FEE.set(200);
+            assertThatThrownBy(Payments::new)
+                    .isInstanceOf(StateRecoveryException.class)
+                    .hasMessageContaining("diverged");
+            Payments.FEE.set(100);
+            assertThat(new Payments().paid).isEqualTo(100);
         }
     }
 }

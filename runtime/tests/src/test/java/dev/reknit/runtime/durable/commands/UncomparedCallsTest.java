@@ -6,6 +6,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
+import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -118,7 +119,7 @@ class UncomparedCallsTest {
         private @Nullable StringBuilder text;
     }
 
-    @Checkpointed(name = "gauge", journal = JournalMode.CALLS)
+    @Checkpointed(name = "gauge", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     static final class Gauge {
         @Key
         private final String name;

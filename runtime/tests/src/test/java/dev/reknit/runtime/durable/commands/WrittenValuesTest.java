@@ -6,6 +6,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Durability;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
+import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.runtime.event.RecoveryEvent;
@@ -108,7 +109,7 @@ class WrittenValuesTest {
         }
     }
 
-    @Checkpointed(name = "bill", journal = JournalMode.CALLS)
+    @Checkpointed(name = "bill", journal = JournalMode.CALLS, onDivergence = OnDivergence.LOG)
     static final class Bill {
         private int price;
         private double rate;

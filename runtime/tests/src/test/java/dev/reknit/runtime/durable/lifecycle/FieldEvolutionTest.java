@@ -79,12 +79,18 @@ public class FieldEvolutionTest {
         }
     }
 
+    private World withoutOld() {
+        World world = new World(disk);
+        world.environment().configuration().set("reknit.store.default.acceptLoss", Before.class.getName() + ".old");
+        return world;
+    }
+
     @Test
     void newFields_keepTheirConstructorValues() {
         World before = new World(disk);
         Checkpoints.checkpoint(new Before());
         before.crash(disk, 0);
-        World later = new World(disk);
+        World later = withoutOld();
         After after = new After();
         assertThat(after).hasToString("10 7 [first] 0.5 unnamed");
         assertThat(later.events(RecoveryEvent.UnknownFields.class))
@@ -103,7 +109,7 @@ public class FieldEvolutionTest {
         World before = new World(disk);
         Checkpoints.checkpoint(new Before());
         before.crash(disk, 0);
-        World without = new World(disk);
+        World without = withoutOld();
         Checkpoints.checkpoint(new After());
         without.crash(disk, 0);
         try (World back = new World(disk)) {
