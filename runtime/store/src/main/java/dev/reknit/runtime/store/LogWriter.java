@@ -191,7 +191,6 @@ final class LogWriter implements Runnable {
         allowsDirectCommits &= claimFailure instanceof OutOfMemoryError;
         lastWritten = batch.written();
         writeDurably(offset, batch.rewind(), /* mayWait= */ true);
-        acknowledge();
         return true;
     }
 
@@ -246,7 +245,6 @@ final class LogWriter implements Runnable {
             lastWritten = batch.written();
             if (records.hasRemaining()) {
                 writeDurably(segment.end(), records, /* mayWait= */ mayBeginSegment);
-                acknowledge();
             }
             if (!batch.isWritten()) {
                 beginSegment(lastWritten + 1);
@@ -254,7 +252,7 @@ final class LogWriter implements Runnable {
         }
     }
 
-    /** Writes and fsyncs records. A lack of heap may have hidden a failed fsync, so both are then repeated. */
+    /** Writes, fsyncs and acknowledges records. A lack of heap may have hidden a failed fsync, so the write is then repeated too. */
     private void writeDurably(long offset, ByteBuffer records, boolean mayWait) throws IOException {
         int from = records.position();
         int to = records.limit();
@@ -263,6 +261,7 @@ final class LogWriter implements Runnable {
                 segment.write(offset, records.limit(to).position(from));
                 force();
                 outages.end();
+                acknowledge();
                 return;
             } catch (OutOfMemoryError full) {
                 if (!mayWait || !outages.await(full)) {

@@ -41,14 +41,15 @@ class StoreDefectsTest {
 
     static final List<Defect> OF_THE_LOG = Sampled.of(List.of(
             new Defect("records are not forced", in("LogWriter", "force", "force", SKIPPED)),
-            new Defect("the header of a new segment is not forced", in("Segments", "publish", "force", SKIPPED)),
+            new Defect("the header of a new segment is not forced", in("Segments", "begin", "force", SKIPPED)),
             new Defect("what was found is not forced", in("LogRecovery", "makeSafe", "force", SKIPPED)),
             new Defect("what was found is not written again", in("LogRecovery", "makeSafe", "rewrite", SKIPPED)),
             new Defect("a new segment's name is not synced", in("Segments", "publish", "sync", SKIPPED)),
             new Defect("names that were found are not synced", in("LogRecovery", "makeSafe", "sync", SKIPPED)),
             new Defect("pruning is not synced", in("Log", "prune", "sync", SKIPPED)),
             new Defect("the checksum of records is not checked", in("Frames", "stands", "holds", TRUE)),
-            new Defect("acknowledged before it is forced", swapped("LogWriter", "commit", "force", "acknowledge")),
+            new Defect(
+                    "acknowledged before it is forced", swapped("LogWriter", "writeDurably", "force", "acknowledge")),
             new Defect("a torn end is cut off too early", in("LogRecovery", "resume", "end", plus(-8))),
             new Defect("a torn end is cut off too late", in("LogRecovery", "resume", "end", plus(8)))));
 

@@ -40,7 +40,8 @@ class MessagesTest {
             "the state of ….",
             "declare all these methods synchronized, and let one without a state annotation wait(), until the others"
                     + " call notifyAll()",
-            "mark … @Ephemeral, and wait in a method without a state annotation, which passes the result to an"
+            "waits for … with the lock of its object, which … needs too, so the wait never ends; ",
+            "/Condition;…mark … @Ephemeral, and wait in a method without a state annotation, which passes the result to an"
                     + " annotated one",
             "move those writes into a short method with @Checkpointed",
             ": there is no class ",

@@ -145,7 +145,6 @@ class MovedPartsTest {
     void sharedPart_isSavedByBoth_andItsChangeIsRejected() {
         run(End.KILLED, (from, to) -> {
             to.in(0, from.parcel(0));
-            to.measure(0); // An array has no mark that names its owners.
             to.in(1, new Parcel());
 
             assertThatThrownBy(() -> to.scan(0)).isInstanceOf(RefusedCallException.class);
@@ -153,8 +152,8 @@ class MovedPartsTest {
             assertThatThrownBy(() -> Depot.scanAtomically(to, 0)).isInstanceOf(RefusedCallException.class);
         });
 
-        assertThat(recovered("from", 0)).isEqualTo("0 [] [1]");
-        assertThat(recovered("to", 0)).isEqualTo("0 [] [1]");
+        assertThat(recovered("from", 0)).isEqualTo(NEW);
+        assertThat(recovered("to", 0)).isEqualTo(NEW);
     }
 
     @ParameterizedTest
