@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,6 +191,11 @@ public final class StateRoots {
     }
 
     // ---- rollback
+
+    /** Passes on each tracked object that the entries from a position on have written, with its tracked old values. */
+    public static void forEachReplaced(UndoLog log, int from, BiConsumer<Marked, Marked> to) {
+        StateSearch.forEachReplaced(log, from, to);
+    }
 
     /** Returns all roots, with the objects that a transaction has locked. */
     Set<Object> all() {

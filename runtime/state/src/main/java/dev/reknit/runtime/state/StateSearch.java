@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +100,26 @@ final class StateSearch {
         return search;
     }
 
+    /** Implements {@link StateRoots#forEachReplaced}. */
+    static void forEachReplaced(UndoLog log, int from, BiConsumer<Marked, Marked> to) {
+        for (EntryCursor entry = new EntryCursor(log, from); entry.next(); ) {
+            if (entry.target() instanceof Marked holder) {
+                Consumer<@Nullable Object> report = value -> {
+                    if (value instanceof Marked old && old != holder) {
+                        to.accept(holder, old);
+                    }
+                };
+                for (Object each : entry.values()) {
+                    if (each != null && isOfEntry(each)) {
+                        forEachField(each, report);
+                    } else {
+                        report.accept(each);
+                    }
+                }
+            }
+        }
+    }
+
     private List<@Nullable Object> oldValuesOf(Object changed) {
         return oldValues.computeIfAbsent(changed, _ -> new ArrayList<>());
     }
@@ -126,7 +148,7 @@ final class StateSearch {
             add(Libraries.valueOf(fields.followed.get(i), object));
         }
         if (isOfEntry(object)) {
-            addFields(object);
+            forEachField(object, this::add);
         } else if (!fields.areAll && !CarriedObjects.forEachReferenced(object, this::add)) {
             throw new IllegalStateException("cannot read a " + object.getClass().getName());
         }
@@ -169,11 +191,11 @@ final class StateSearch {
         return PACKAGES_OF_ENTRIES.contains(type.getPackageName());
     }
 
-    private void addFields(Object object) {
+    private static void forEachField(Object object, Consumer<@Nullable Object> to) {
         for (Class<?> each = object.getClass(); each != null; each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
-                    add(Libraries.valueOf(field, object));
+                    to.accept(Libraries.valueOf(field, object));
                 }
             }
         }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.runtime.durable.changes.CommitView;
+import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.write.Elements;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.encoding.write.ObjectTable;
@@ -8,6 +9,7 @@ import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.PartOwners;
+import dev.reknit.runtime.state.StateRoots;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,7 +23,7 @@ import java.util.Set;
  *
  * <p>After a move, the order of a part's owners does not tell the present one. A part that returns to a former owner is
  * not new to that object, and a former owner also encodes the new children of a part that it has given away. So each
- * owner counts, unless a short search finds the part in an object that this thread has locked.
+ * owner counts, unless a short search finds the part in an object that this thread has locked, or among the parts that the call has taken out of one.
  */
 public final class PossibleOwners {
     /** The number of objects and elements after which a search gives up. */
@@ -29,6 +31,11 @@ public final class PossibleOwners {
 
     /** The objects that the search of each locked owner has found. */
     private final Map<Object, Set<Object>> searched = new IdentityHashMap<>(0);
+
+    /** The owner of each part that the call has taken out of a locked one, according to the undo log up to {@link #logRead}. */
+    private final Map<Object, Object> takenOut = new IdentityHashMap<>(0);
+
+    private int logRead;
 
     PossibleOwners() {}
 
@@ -39,10 +46,30 @@ public final class PossibleOwners {
         List<Object> locked = new ArrayList<>(0);
         all.forEach(root -> (InstanceLock.of(root).isHeldByCurrentThread() ? locked : unlocked).add(root));
         boolean isInLocked = !unlocked.isEmpty()
-                && locked.stream()
-                        .anyMatch(root -> searched.computeIfAbsent(root, PossibleOwners::firstParts)
-                                .contains(part));
+                && !locked.isEmpty()
+                && (locked.stream()
+                                .anyMatch(root -> searched.computeIfAbsent(root, PossibleOwners::firstParts)
+                                        .contains(part))
+                        || isTakenOut(part, locked));
         return isInLocked ? List.of() : unlocked;
+    }
+
+    private boolean isTakenOut(Object part, List<Object> lockedOwners) {
+        if (!takenOut.containsKey(part) && UndoLog.current() instanceof UndoLog log) {
+            Map<Object, Object> replaced = new IdentityHashMap<>();
+            StateRoots.forEachReplaced(log, Math.min(logRead, log.endPosition()), (holder, old) -> {
+                List<Object> owners = all(holder);
+                if (owners.size() == 1
+                        && InstanceLock.of(owners.getFirst()).isHeldByCurrentThread()
+                        && !SaveableSerializer.isOwner(old)
+                        && !takenOut.containsKey(old)) {
+                    replaced.put(old, owners.getFirst());
+                }
+            });
+            logRead = log.endPosition();
+            replaced.forEach((old, owner) -> firstParts(old).forEach(each -> takenOut.putIfAbsent(each, owner)));
+        }
+        return lockedOwners.stream().anyMatch(each -> each == takenOut.get(part));
     }
 
     /** Returns whether one of the owners of a part is locked by this thread, and contains it. Searches without a limit. */

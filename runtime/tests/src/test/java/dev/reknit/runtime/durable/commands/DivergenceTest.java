@@ -47,8 +47,7 @@ class DivergenceTest {
     @Checkpointed(
             name = "tickets",
             onDivergence = OnDivergence.REFUSE,
-            journal = JournalMode.CALLS,
-            onDivergence = OnDivergence.LOG)
+            journal = JournalMode.CALLS)
     static final class Strict extends Tickets {}
 
     private void openThree(Supplier<Tickets> constructor) {

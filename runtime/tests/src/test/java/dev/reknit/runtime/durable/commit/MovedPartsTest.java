@@ -127,6 +127,25 @@ class MovedPartsTest {
         }));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2_000})
+    void orderThatTheCallTakesOutOfItsOwner_needsNoFormerOwner(int orders) {
+        Book third = Book.of("third");
+        open.open(orders);
+        atomically(() -> archive.put(open.remove(0)));
+
+        atomically(() -> {
+            Order order = archive.remove(0);
+            int before = order.paid();
+            start(() -> open.open(1)).join();
+            order.pay(before + 1);
+            assertThat(InstanceLock.of(open).isHeldByCurrentThread()).isFalse();
+            third.put(order);
+        });
+
+        assertThat(third.get(0).paid()).isEqualTo(1);
+    }
+
     @Test
     void orderThatAJournaledCallAddsAfterTheRead_isValidated() {
         open.open(1);
