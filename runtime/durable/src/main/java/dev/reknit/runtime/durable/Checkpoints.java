@@ -207,7 +207,7 @@ public final class Checkpoints {
     private static KeyedObjects objects(Class<?> type) {
         Durables durables = Durables.of(Environment.current());
         KeyedObjects known = durables.keyedIfUsed(type);
-        return known != null ? known : durables.keyed(DurableGate.type(type));
+        return known != null ? known : durables.keyedAtFirstUse(type, DurableGate::type);
     }
 
     @SuppressWarnings("unchecked") // The factory is passed the caller's key, or a key of the type of the @Key field.

@@ -127,6 +127,9 @@ public final class AliasedParts {
 
     /** Has the former owners release the parts that a commit has moved. A busy one does that at its next commit. */
     static void release(Map<CommitView, List<Object>> moved) {
+        if (moved.isEmpty()) { // Spares each commit an iterator.
+            return;
+        }
         moved.forEach((former, parts) -> {
             List<Object> marked =
                     parts.stream().filter(Marked.class::isInstance).toList();

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -209,6 +210,17 @@ public final class Durables {
     /** Returns the keyed objects of a class; null if no object of the class was requested by key. */
     public @Nullable KeyedObjects keyedIfUsed(Class<?> type) {
         return keyed.get(type);
+    }
+
+    /** Like {@link #keyed(DurableClass)}, for a class that has not been used, and that a function resolves. */
+    public KeyedObjects keyedAtFirstUse(Class<?> type, Function<Class<?>, DurableClass> resolution) {
+        if (!Thread.currentThread().isVirtual()) {
+            return keyed(resolution.apply(type));
+        }
+        return environment.part(FirstUses.class, _ -> new FirstUses()).prepare(type, () -> {
+            KeyedObjects known = keyed.get(type);
+            return known != null ? known : keyed(resolution.apply(type));
+        });
     }
 
     public KeyedObjects keyed(DurableClass type) {
