@@ -48,7 +48,7 @@ class FolderShutdownTest extends FolderFixture {
         assertThat(store.history(run))
                 .as(key)
                 .allMatch(each -> each.error().isEmpty())
-                .extracting(StoredRecord::name)
+                .extracting(each -> each.kind() == StoredRecord.Kind.START ? "" : each.name())
                 .containsExactly(records);
     }
 }
