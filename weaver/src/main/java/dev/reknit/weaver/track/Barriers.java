@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * local variable has held it. Only the original instructions, which go to {@code super}, pass through that simulation.
  */
 final class Barriers extends Operands {
+    /** The types of parameters whose elements a call may store. */
+    private static final Set<String> CONTAINERS = Set.of(
+            "java/lang/Iterable", "java/util/Collection", "java/util/List", "java/util/Set", "java/util/Optional");
+
     /** Each adds about 25 bytes, and HotSpot compiles no method of more than 8,000. */
     private static final int MAX_USES = 120;
 
@@ -137,6 +141,7 @@ final class Barriers extends Operands {
                 reportRoot(each, local);
             } else if (body.checkpointed() && parts != null && parts.isEntityArray(each)) {
                 emit.reportEntity(local, parts.holder());
+                emit.reportArgument(local, "container");
             }
             local += each.getSize();
         }
@@ -157,9 +162,8 @@ final class Barriers extends Operands {
         } else if (parts.keepsArguments(body.name(), body.descriptor())) {
             emit.reportArgument(local, "unrestored");
         }
-        if (Set.of("java/util/List", "java/util/Collection", "java/lang/Iterable")
-                .contains(parameter.getInternalName())) {
-            emit.reportArgument(local, "collection");
+        if (CONTAINERS.contains(parameter.getInternalName())) {
+            emit.reportArgument(local, "container");
         }
         if (!body.isStatic() && parts.includes(parameter)) {
             emit.reportArgument(local, "possiblePart");

@@ -13,7 +13,6 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.RandomAccess;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +130,7 @@ abstract class CopyingScope extends Scope {
                 copy(each);
             }
             copyArgumentsOwnedBy(each, arguments);
-            if (each != null && (StateRoots.isEntity(each) || each instanceof RandomAccess)) {
+            if (each != null) {
                 log.roots.addArgument(each);
             }
             touchUnlocked(each);

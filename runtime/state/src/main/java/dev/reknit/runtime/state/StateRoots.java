@@ -4,8 +4,9 @@ import static dev.reknit.runtime.state.IdentitySets.newSet;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
-import java.util.RandomAccess;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -54,20 +55,22 @@ public final class StateRoots {
     public static void argument(@Nullable Object argument, UndoLog log) {
         if (argument != null && isEntity(argument)) {
             log.roots.add(argument);
-            log.roots.addArgument(argument);
         }
+        container(argument, log); // It may be a part, or the collection of a library.
     }
 
-    /** Called on entry to a checkpointed method, for a collection, whose elements the call may store. */
-    public static void collection(@Nullable Object argument, UndoLog log) {
-        if (argument instanceof RandomAccess) {
+    /** Called on entry to a checkpointed method, for a container whose elements the call may store. */
+    public static void container(@Nullable Object argument, UndoLog log) {
+        if (argument != null) {
             log.roots.addArgument(argument);
         }
     }
 
     /** Notes an argument for the next commit, unless it has never been saved. */
     void addArgument(Object argument) {
-        boolean mayBeSaved = argument instanceof List || (argument instanceof Marked part && part.reknit$mark() != 0);
+        boolean mayBeSaved = argument instanceof Marked part && !(argument instanceof Collection)
+                ? part.reknit$mark() != 0
+                : argument instanceof Collection || argument instanceof Object[] || argument instanceof Optional;
         if (mayBeSaved && (arguments.isEmpty() || arguments.getLast() != argument)) {
             arguments.add(argument);
         }

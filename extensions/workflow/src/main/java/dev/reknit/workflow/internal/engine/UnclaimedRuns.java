@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal.engine;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.store.RunStore;
 import java.util.ArrayList;
@@ -48,11 +49,19 @@ final class UnclaimedRuns {
 
     private List<String> findUnknown() {
         RunStore store = engine.store;
-        if (!store.list(operation.name(), /* state= */ null, "", "", 1).isEmpty()) {
-            return List.of();
-        }
+        List<String> constants = operation.enumKeys();
+        List<StoredRun> own = store.list(
+                operation.name(), /* state= */ null, "", "", constants.isEmpty() ? 1 : constants.size() + SAMPLES);
         Set<String> accepted = Stores.of(engine.environment)
                 .acceptedLosses(operation.workflow().store(), operation.values.loader);
+        if (!own.isEmpty()) {
+            List<String> keys = own.stream().map(StoredRun::key).toList();
+            if (!keys.containsAll(constants) && !constants.containsAll(keys) && !accepted.contains(operation.name())) {
+                throw rejectionOfKey(
+                        keys.stream().filter(each -> !constants.contains(each)).toList());
+            }
+            return List.of();
+        }
         List<String> candidates = store.counts().stream()
                 // An ended run matters only for its key.
                 .filter(each -> operation.hasKey() || !each.state().hasEnded())
@@ -109,6 +118,15 @@ final class UnclaimedRuns {
         } catch (LinkageError existsButUnloadable) {
             return true;
         }
+    }
+
+    private StateRecoveryException rejectionOfKey(List<String> lost) {
+        String store = operation.workflow().store();
+        return new StateRecoveryException(
+                "The runs of " + operation.name() + " with the keys " + lost + " in store " + store + " would not be"
+                        + " found, since their enum has no such constants. Restore the former names. To continue"
+                        + " without those runs, set reknit.store." + store + ".acceptLoss = " + operation.name(),
+                null);
     }
 
     private StateRecoveryException rejection(String stored) {

@@ -20,6 +20,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -175,6 +176,14 @@ public final class Operation {
     /** Returns the key of the run for a call: its {@link Key} argument, or a random one if the method declares none. */
     public String key(@Nullable Object[] arguments) {
         return keyIndex < 0 ? UUID.randomUUID().toString() : keyText(name(), arguments[keyIndex]);
+    }
+
+    /** Returns the stored forms of all keys if the key is an enum; otherwise none. */
+    public List<String> enumKeys() {
+        Object[] constants = keyIndex < 0 ? null : method.getParameterTypes()[keyIndex].getEnumConstants();
+        return constants == null
+                ? List.of()
+                : Stream.of(constants).map(each -> keyText(name(), each)).toList();
     }
 
     /** Returns the stored form of a key. The name of the workflow serves only the error message. */

@@ -68,8 +68,13 @@ public interface CommitView {
     /** Returns whether there is a saved state that the next record can build on. */
     boolean hasCheckpoint();
 
-    /** Notes the arguments of the committing call, so that the next record saves the parts among them that it stores. */
-    void given(List<Object> arguments);
+    /**
+     * Notes the arguments of a call, so that the next record saves the parts among them that the call stores.
+     *
+     * @param commits whether the object is known to take part in the commit
+     * @return whether one of these parts has an unreported change, which is now pending
+     */
+    boolean given(List<Object> arguments, boolean commits);
 
     /** Returns whether the state may be changed by reflection, so that every save compares all parts. */
     boolean isAlwaysAudited();

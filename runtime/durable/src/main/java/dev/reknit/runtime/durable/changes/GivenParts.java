@@ -2,22 +2,37 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.RandomAccess;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The saved parts that a committing call has received as arguments. Its caller may have changed them by reflection, as
- * a JSON mapper does. So those that the call stores are audited, with all parts behind them. If the call has changed
- * nothing, all are. Guarded by the object's lock.
+ * a JSON mapper does. So each is compared with its saved fields. Those that differ, and those that the call stores, are
+ * audited with all parts behind them. If the call has changed nothing, all are. Guarded by the object's lock.
  */
-public final class GivenParts implements LongConsumer {
+final class GivenParts implements LongConsumer {
+    private static final Set<Class<?>> KNOWN = Set.of(
+            ArrayList.class,
+            HashSet.class,
+            LinkedHashSet.class,
+            TreeSet.class,
+            Arrays.asList().getClass());
+
     private final ObjectTable table;
     private final ArrayList<Marked> parts = new ArrayList<>(0);
 
@@ -31,32 +46,69 @@ public final class GivenParts implements LongConsumer {
         this.table = table;
     }
 
-    /** Adds the saved parts among arguments, and among the elements of those that are lists of the JDK. */
-    public void addAll(List<Object> arguments) {
-        for (int i = 0; i < arguments.size(); i++) {
-            Object each = arguments.get(i);
-            if (each instanceof List<?> list
-                    && (list instanceof TrackedCollection || list.getClass().getClassLoader() == null)) {
-                addElements(list);
-            } else {
-                add(each);
-            }
+    /** Implements {@link CommitView#given}. */
+    boolean add(List<Object> arguments, boolean commits, ReflectedWrites audit, PendingChanges pending) {
+        addAll(arguments);
+        List<Object> edited = findEdited(audit);
+        for (int i = 0; i < edited.size(); i++) {
+            pending.found.accept(edited.get(i));
         }
+        if (!commits && edited.isEmpty()) {
+            parts.clear();
+        }
+        return !edited.isEmpty();
     }
 
-    private void addElements(List<?> list) {
+    /** Adds the saved parts among arguments, and among the elements of those that are known containers. */
+    private void addAll(List<Object> arguments) {
         UndoLog paused = UndoLog.pause();
         try {
-            for (int i = 0; i < list.size() && !(list.get(i) instanceof String || list.get(i) instanceof Number); i++) {
-                add(list.get(i));
+            for (int i = 0; i < arguments.size(); i++) {
+                switch (arguments.get(i)) {
+                    case Object[] array -> addElements(Arrays.asList(array));
+                    case List<?> list when isKnown(list) -> addElements(list);
+                    case Set<?> set when isKnown(set) -> set.forEach(this::add);
+                    case Optional<?> optional -> add(optional.orElse(null));
+                    case Object other -> add(other);
+                }
             }
         } finally {
             UndoLog.resume(paused);
         }
     }
 
+    /** Any other collection may load its elements when it is read. */
+    private static boolean isKnown(Collection<?> collection) {
+        return collection instanceof TrackedCollection
+                || collection.getClass().getName().startsWith("java.util.ImmutableCollections$")
+                || collection.getClass().getName().startsWith("com.google.common.collect.")
+                || KNOWN.contains(collection.getClass());
+    }
+
+    private void addElements(List<?> list) {
+        for (int i = 0; list instanceof RandomAccess && i < list.size() && list.get(i) instanceof Marked; i++) {
+            add(list.get(i));
+        }
+    }
+
+    /** Returns the unreported changes behind the parts whose own fields have one. */
+    private List<Object> findEdited(ReflectedWrites audit) {
+        List<Object> differing = List.of();
+        for (int i = 0; i < parts.size(); i++) {
+            if (audit.isChangedUnnoticed(parts.get(i))) {
+                differing = differing.isEmpty() ? new ArrayList<>() : differing;
+                differing.add(parts.get(i));
+            }
+        }
+        return differing.isEmpty() ? differing : audit.findBehind(differing);
+    }
+
     private void add(@Nullable Object object) {
-        if (object instanceof Marked part && !SaveableSerializer.isOwner(part) && table.isSaved(part)) {
+        // The commit compares an untracked part by other means.
+        if (object instanceof Marked part
+                && !CopyRules.isCopied(part)
+                && !SaveableSerializer.isOwner(part)
+                && table.isSaved(part)) {
             if (parts.size() == numbers.length) {
                 numbers = Arrays.copyOf(numbers, 2 * numbers.length);
             }

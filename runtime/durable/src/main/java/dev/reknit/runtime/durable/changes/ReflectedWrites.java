@@ -121,6 +121,16 @@ final class ReflectedWrites {
         return callsAtLastAudit != mode.count();
     }
 
+    /** Returns whether the fields of a saved part have a change that was not reported. */
+    boolean isChangedUnnoticed(Marked part) {
+        UndoLog paused = UndoLog.pause();
+        try {
+            return ReflectiveWriteScan.isChangedUnnoticed(table, part) && !pending.isKnownToBeChanged(part);
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
     /** Returns the parts with unreported changes among some parts, and among those that they lead to. */
     List<Object> findBehind(List<Object> parts) {
         List<Object> found = new ArrayList<>(0);

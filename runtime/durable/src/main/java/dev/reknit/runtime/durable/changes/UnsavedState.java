@@ -255,11 +255,11 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Collects the changes of a journaled call that is about to commit, whose entries begin at {@code from}. */
     public void collect(UndoLog log, int from) {
         callChanges.read(CallChanges.Source.ORDINARY, log, from);
-        given(StateRoots.arguments(log));
-        StateRoots.arguments(log).clear();
         // Verify the record first, because that takes the fingerprints that are compared next.
         verifications.verifyRecord(pending.found);
         compareAfterCall(pending.found);
+        given(StateRoots.arguments(log), /* commits= */ true);
+        StateRoots.arguments(log).clear();
     }
 
     @Override
@@ -380,11 +380,12 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
-    public void given(List<Object> arguments) {
-        if (!arguments.isEmpty()) {
-            given = given == null ? new GivenParts(table) : given;
-            given.addAll(arguments);
+    public boolean given(List<Object> arguments, boolean commits) {
+        if (arguments.isEmpty()) {
+            return false;
         }
+        given = given == null ? new GivenParts(table) : given;
+        return given.add(arguments, commits, reflected, pending);
     }
 
     private EncodedCheckpoint encodeReported() {

@@ -106,13 +106,10 @@ public final class TransactionChanges implements ChangedObjects {
         found.addMoved();
         found.addUntracked();
         found.addAudited();
+        found.addGiven(StateRoots.arguments(log));
         found.addRemoved();
         found.addConstructed();
         found.noteSharedWrites(log);
-        List<Object> arguments = StateRoots.arguments(log);
-        if (!arguments.isEmpty()) {
-            found.toCommit.forEach(each -> each.forCommit().given(arguments));
-        }
         found.enlistStores();
         if (VerificationMode.isOn()) {
             found.verifyUnchanged();
@@ -543,5 +540,17 @@ public final class TransactionChanges implements ChangedObjects {
 
     private static String name(Object part) {
         return part.getClass().getSimpleName() + "@" + Integer.toHexString(System.identityHashCode(part));
+    }
+
+    /** Adds the objects of which the unit has received a part that was changed by reflection. */
+    private void addGiven(List<Object> arguments) {
+        for (int i = 0; i < locked.size() && !arguments.isEmpty(); i++) {
+            CallJournal each = locked.get(i);
+            boolean commits = toCommit.contains(each);
+            if ((commits || (each.object().saves() && canCommitWithOthers(each)))
+                    && each.forCommit().given(arguments, commits)) {
+                addChanged(each);
+            }
+        }
     }
 }

@@ -44,7 +44,7 @@ public final class DurableObject {
     /** The names that the state was stored under before. Guarded by the object's lock. */
     private List<String> formerNames = List.of();
 
-    /** Whether recovery has given values to added fields, or is the first to read the state without a removed field. */
+    /** Whether recovery is the first to read the state since its classes have gained or lost a field. */
     private volatile boolean needsSaving;
 
     /**

@@ -442,7 +442,7 @@ public final class Recovery implements ReplayListener {
     /** Rejects a read that has left stored data behind, and reports the dropped entries if the user accepts that. */
     private void checkLosses(ObjectLoader loader) {
         loss.check(loader, /* failure= */ null);
-        needsSaving |= loader.needsSaving || ReadDifferences.hasRemovedFields(loader);
+        needsSaving |= loader.needsSaving || ReadDifferences.hasChangedClasses(loader);
         if (!loader.collapsed.isEmpty()) {
             store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, object, String.join(", ", loader.collapsed));
         }

@@ -14,6 +14,7 @@ import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.runtime.store.Neighbours;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -74,16 +75,26 @@ public final class UnclaimedNames {
         claimed.add(type.name());
     }
 
+    /** Objects of the class's own name in another store are the most likely cause, so their rejection comes first. */
     private void checkNewClass(DurableClass type, Set<String> names) {
-        checkAllAreClaimed(type, type.store(), contents, names);
+        List<StateRecoveryException> rejections = new ArrayList<>();
+        addRejections(type, type.store(), contents, names, rejections);
         Neighbours neighbours =
                 Stores.of(environment).neighbours(type.store(), type.type().getClassLoader());
         for (String each : neighbours.names()) {
-            others.inspect(each, neighbours, there -> checkAllAreClaimed(type, each, there, there.names()));
+            others.inspect(each, neighbours, there -> addRejections(type, each, there, there.names(), rejections));
+        }
+        if (!rejections.isEmpty()) {
+            throw rejections.getFirst();
         }
     }
 
-    private void checkAllAreClaimed(DurableClass newClass, String inStore, StoredClasses stored, Set<String> names) {
+    private void addRejections(
+            DurableClass newClass,
+            String inStore,
+            StoredClasses stored,
+            Set<String> names,
+            List<StateRecoveryException> to) {
         for (String each : names) {
             boolean isClaimed = (stored == contents && claimed.contains(each))
                     || each.startsWith("reknit.")
@@ -92,8 +103,9 @@ public final class UnclaimedNames {
                                     names.stream(),
                                     Stream.ofNullable(newClass.types().successor(each)))
                             .anyMatch(successor -> isStoredAs(successor, each, newClass, inStore));
-            if (!isClaimed) {
-                checkUnclaimed(each, newClass, inStore, stored);
+            StateRecoveryException rejection = isClaimed ? null : rejection(each, newClass, inStore, stored);
+            if (rejection != null) {
+                to.add(DurableClass.isNamed(newClass.type(), each) ? 0 : to.size(), rejection);
             }
         }
     }
@@ -120,7 +132,7 @@ public final class UnclaimedNames {
                     lostKey != null
                             ? "The stored " + new Identity(name, lostKey) + " in store " + store + " would not be"
                                     + " found, since no value of its @Key has that text, and @FormerNames does not"
-                                    + " apply to a key. Restore the former name or type. " + loss.howToAccept(name)
+                                    + " apply to a @Key. Restore the former name or type. " + loss.howToAccept(name)
                             : type.name() + " has " + (hasKey ? "gained a" : "lost its") + " @Key, so it would not find"
                                     + " the stored " + sample + " in store " + store + ". Undo that change, and copy"
                                     + " the data to a new class. " + loss.howToAccept(name),
@@ -152,8 +164,9 @@ public final class UnclaimedNames {
         }
     }
 
-    /** Only the stored state knows the class of a custom name. */
-    private void checkUnclaimed(String name, DurableClass newClass, String inStore, StoredClasses there) {
+    /** Returns null if the objects have a class, which for a custom name only their state knows, or may be lost. */
+    private @Nullable StateRecoveryException rejection(
+            String name, DurableClass newClass, String inStore, StoredClasses there) {
         DataLoss loss = new DataLoss(newClass, environment);
         boolean isAccepted = loss.isAccepted(name)
                 || Stores.of(environment)
@@ -161,7 +174,7 @@ public final class UnclaimedNames {
                         .contains(name);
         Descriptor stored = isAccepted ? null : there.describe(name);
         if (stored == null || isStoredAs(stored.name(), name, newClass, inStore)) {
-            return;
+            return null;
         }
         boolean isClassKnown =
                 name.equals(stored.name()) || newClass.type().getName().equals(stored.name());
@@ -172,7 +185,7 @@ public final class UnclaimedNames {
                 : "If they are its objects, keep @Checkpointed(store = \"" + inStore + "\")"
                         + (DurableClass.isNamed(newClass.type(), name) ? "" : " and add " + formerNames)
                         + "; to change the store, copy the data to a new class";
-        throw new StateRecoveryException(
+        return new StateRecoveryException(
                 newClass.name() + " is new to store " + store
                         + (there == contents ? ", which" : ", and store " + inStore)
                         + " has objects of " + name + " that no class recovers. " + remedy + ". "

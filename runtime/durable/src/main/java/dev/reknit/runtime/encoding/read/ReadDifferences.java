@@ -154,15 +154,19 @@ public final class ReadDifferences {
         for (int i = 0; i < classes.size(); i++) { // Runs for each replayed call, so allocates only for a loss.
             found = concat(found, Renames.ofFields(classes.get(i), loader.types()));
         }
+        if (hasChangedClasses(loader)) {
+            found = concat(found, Renames.ofMovedFields(classes, loader.types()));
+        }
         return loader.collapsed.isEmpty()
                 ? found
                 : concat(found, List.of(new Difference(Effect.REJECTED, owner, describeCollapsed(loader.collapsed))));
     }
 
-    /** Returns whether a loader has read an object that was last saved by a version with a field that is now removed. */
-    public static boolean hasRemovedFields(ObjectLoader loader) {
-        for (StoredClass each : loader.stored().classes()) {
-            if (!Renames.removedFields(each).isEmpty()) {
+    /** Returns whether a loader has read an object whose class has lost or gained a field since it was saved. */
+    public static boolean hasChangedClasses(ObjectLoader loader) {
+        List<StoredClass> classes = loader.stored().classes();
+        for (int i = 0; i < classes.size(); i++) {
+            if (Renames.isChanged(classes.get(i), loader.types())) {
                 return true;
             }
         }

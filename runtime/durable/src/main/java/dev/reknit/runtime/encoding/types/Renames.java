@@ -36,20 +36,9 @@ public final class Renames {
         if (mapping == null || mapping.unknown().length == 0) {
             return resolved.renamedInForms();
         }
-        Serializer now = resolved.serializer(types);
-        if (!(now instanceof SaveableSerializer
-                || now instanceof RecordSerializer
-                || now instanceof FieldsSerializer)) {
-            return List.of();
-        }
-        List<Shape.Field> lost = new ArrayList<>(removedFields(stored));
-        List<Shape.Field> gained = IntStream.range(0, mapping.sources().length)
-                .filter(each -> mapping.sources()[each] < 0)
-                .mapToObj(mapping.today()::get)
-                .filter(each -> !WITHOUT_DATA.contains(each.type()))
-                .collect(Collectors.toCollection(ArrayList::new));
-        removeRenamedKey(now.type(), lost, gained);
-
+        Change change = Change.of(stored, types);
+        List<Shape.Field> lost = change.lost;
+        List<Shape.Field> gained = change.gained;
         if (gained.isEmpty()) {
             return List.of();
         }
@@ -69,11 +58,69 @@ public final class Renames {
         return found;
     }
 
+    /** The fields with data that a class has lost and gained, apart from a renamed key. */
+    private record Change(List<Shape.Field> lost, List<Shape.Field> gained) {
+        static Change of(StoredClass stored, StateTypes types) {
+            ResolvedClass resolved = ResolvedClass.of(stored);
+            FieldMapping mapping = resolved.mapping();
+            Serializer now = mapping == null ? null : resolved.serializer(types);
+            if (mapping == null
+                    || !(now instanceof SaveableSerializer
+                            || now instanceof RecordSerializer
+                            || now instanceof FieldsSerializer)) {
+                return new Change(List.of(), List.of());
+            }
+            List<Shape.Field> lost = new ArrayList<>(removedFields(stored));
+            List<Shape.Field> gained = IntStream.range(0, mapping.sources().length)
+                    .filter(each -> mapping.sources()[each] < 0)
+                    .mapToObj(mapping.today()::get)
+                    .filter(each -> !WITHOUT_DATA.contains(each.type()))
+                    .collect(Collectors.toCollection(ArrayList::new));
+            removeRenamedKey(now.type(), lost, gained);
+            return new Change(lost, gained);
+        }
+    }
+
+    /** Returns whether a class has lost or gained a field since it has saved its objects. */
+    public static boolean isChanged(StoredClass stored, StateTypes types) {
+        if (ResolvedClass.of(stored).mapping() == null) {
+            return false;
+        }
+        Change change = Change.of(stored, types);
+        return !change.lost.isEmpty() || !change.gained.isEmpty();
+    }
+
+    /**
+     * Returns a rejection for each field that a class has only lost, if another class of the same state has gained a
+     * field, to which the value may have moved.
+     */
+    public static List<Difference> ofMovedFields(List<StoredClass> classes, StateTypes types) {
+        List<String> lost = new ArrayList<>();
+        List<String> gained = new ArrayList<>();
+        for (StoredClass each : classes) {
+            Change change = Change.of(each, types);
+            change.gained.forEach(field -> gained.add(each.descriptor.name() + '.' + field.name()));
+            if (change.gained.isEmpty()) { // Otherwise ofFields rejects the loss.
+                change.lost.forEach(field -> lost.add(each.descriptor.name() + '.' + field.name()));
+            }
+        }
+        return lost.stream()
+                .filter(_ -> !gained.isEmpty())
+                .map(subject -> new Difference(
+                        Effect.REJECTED,
+                        subject,
+                        "No field reads the stored " + subject + ", and the state has gained "
+                                + String.join(", ", gained)
+                                + ". If the value belongs there, keep the old field, and move its value in an"
+                                + " @AfterRecovery method."))
+                .toList();
+    }
+
     /**
      * Returns the stored fields with data that the class has lost, except those that a version without them has saved.
      * A field that the class still declares, as transient or ephemeral, is dropped on purpose.
      */
-    public static List<Shape.Field> removedFields(StoredClass stored) {
+    private static List<Shape.Field> removedFields(StoredClass stored) {
         ResolvedClass resolved = ResolvedClass.of(stored);
         FieldMapping mapping = resolved.mapping();
         if (mapping == null || mapping.unknown().length == 0) {

@@ -62,7 +62,7 @@ class StoredArgumentsTest {
         private final Set<Order> set = new HashSet<>();
         private final List<Order> list = new ArrayList<>();
         private Order current;
-        private int saves;
+        private final Map<String, Integer> counts = new HashMap<>();
 
         @Journaled
         void fill(int count) {
@@ -85,9 +85,7 @@ class StoredArgumentsTest {
         @Journaled
         void save(Order order, Way way) {
             switch (way) {
-                case NOTHING -> {
-                    return;
-                }
+                case IF_ABSENT -> sorted.putIfAbsent(order.id, order);
                 case TREE_MAP -> sorted.put(order.id, order);
                 case LINKED_MAP -> linked.put(order.id, order);
                 case CONCURRENT_MAP -> concurrent.put(order.id, order);
@@ -97,12 +95,30 @@ class StoredArgumentsTest {
                 case FIELD -> current = order;
                 default -> shelf.byId.put(order.id, order);
             }
-            saves++;
+            counts.merge("saves", 1, Integer::sum);
         }
 
         @Journaled
         void saveAll(List<Order> orders) {
             orders.forEach(each -> shelf.byId.put(each.id, each));
+        }
+
+        @Journaled
+        void saveNothing(Order order) {}
+
+        @Journaled
+        void saveEach(Order... orders) {
+            set.addAll(List.of(orders));
+        }
+
+        @Journaled
+        void saveSet(Set<Order> orders) {
+            set.addAll(orders);
+        }
+
+        @Atomic
+        void addAtomically(Order order) {
+            set.add(order);
         }
 
         @Atomic
@@ -131,7 +147,11 @@ class StoredArgumentsTest {
         LIST_SET,
         LIST_ADD,
         FIELD,
+        IF_ABSENT,
         NOTHING,
+        ARRAY,
+        OF_SET,
+        ATOMIC_SET,
         ALL,
         ATOMIC,
         IN_ATOMIC,
@@ -165,6 +185,10 @@ class StoredArgumentsTest {
 
         switch (way) {
             case ALL -> orders.saveAll(List.of(orders.find(1), order));
+            case NOTHING -> orders.saveNothing(order);
+            case ARRAY -> orders.saveEach(order);
+            case OF_SET -> orders.saveSet(Set.of(order));
+            case ATOMIC_SET -> orders.addAtomically(order);
             case ATOMIC -> orders.saveAtomically(order);
             case IN_ATOMIC -> Shop.atomically(() -> orders.save(order, way));
             case AFTER_ROLLBACK -> {
@@ -196,7 +220,6 @@ class StoredArgumentsTest {
             least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
         }
 
-        System.out.println("ship at " + size + ": " + least + " bytes");
         assertThat(least).isLessThan(4_000);
     }
 }

@@ -7,6 +7,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
 import dev.reknit.Journaled;
 import dev.reknit.StateRecoveryException;
+import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.World;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
@@ -14,6 +15,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A start that would leave stored data behind is rejected, until the user says what has happened. */
 class RenamesTest {
@@ -104,6 +107,76 @@ class RenamesTest {
     private void writeOriginal() {
         try (World ignored = new World(disk)) {
             new Original().add("Emma");
+        }
+    }
+
+    static final class Address {
+        private String street = "High Street";
+    }
+
+    @FormerNames(TEST + "$Address")
+    static final class FullAddress {
+        private String street;
+        private String city;
+    }
+
+    @Checkpointed(name = "customer")
+    static final class Customer {
+        private String city = "Bath";
+        private Address address = new Address();
+    }
+
+    @Checkpointed(name = "customer")
+    @FormerNames(TEST + "$Customer")
+    static final class MovedCustomer {
+        private FullAddress address;
+    }
+
+    @Test
+    void fieldThatMovesIntoAPart_isRejected() {
+        try (World ignored = new World(disk)) {
+            Checkpoints.checkpoint(new Customer());
+        }
+        try (World ignored = new World(disk)) {
+            assertThatThrownBy(MovedCustomer::new)
+                    .isInstanceOf(StateRecoveryException.class)
+                    .hasMessageContainingAll("$Customer.city", "$Address.city", "@AfterRecovery");
+        }
+    }
+
+    @Checkpointed(name = "tally")
+    static final class First {
+        private int legacy = 7;
+    }
+
+    @Checkpointed(name = "tally")
+    @FormerNames(TEST + "$First")
+    static final class WithBoth {
+        private int legacy;
+        private int visits;
+    }
+
+    @Checkpointed(name = "tally")
+    @FormerNames({TEST + "$First", TEST + "$WithBoth"})
+    static final class WithNeither {}
+
+    @Checkpointed(name = "tally")
+    @FormerNames({TEST + "$First", TEST + "$WithBoth", TEST + "$WithNeither"})
+    static final class Last {
+        private int visits;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void additionAndRemovalInTwoVersions_askNothing_evenIfNoCallIsMade(boolean addsFirst) {
+        try (World ignored = new World(disk)) {
+            Checkpoints.checkpoint(new First());
+        }
+        try (World ignored = new World(disk)) {
+            Object _ = addsFirst ? new WithBoth() : new WithNeither();
+        }
+        try (World ignored = new World(disk)) {
+            assertThat(new Last().visits).isZero();
         }
     }
 }
