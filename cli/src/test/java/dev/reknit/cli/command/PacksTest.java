@@ -10,6 +10,7 @@ import dev.reknit.cli.OrderBook;
 import dev.reknit.cli.PackedStore;
 import dev.reknit.cli.Shelf;
 import dev.reknit.cli.Shop;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.KeyRing;
@@ -118,6 +119,8 @@ class PacksTest {
         folder = above.resolve("store");
         Shop.crashAfter(folder, () -> new OrderBook("main").place(7, "tea", 100));
         PackedStore.run(folder, Shelf.SETTINGS, () -> {
+            // The book has only commands, so the store does not know the class of that name.
+            Environment.current().configuration().set("reknit.store.default.acceptLoss", "com.acme.OrderBook");
             new Shop("york").sell("rice", 1);
             PackedStore.fillSegment();
             PackedStore.compact();

@@ -44,7 +44,6 @@ class ExactStoreTest extends TwoBookingNodes {
         assertRefused(() -> held.add(1));
         assertRefused(held::notes);
         assertRefused(here.assignment(1, 5));
-        assertRefused(here.unlocked(() -> held.add(1)));
         assertRefused(() -> transaction(true, true, () -> here.find(1).add(1)));
         here.atomically(
                 () -> assertThatThrownBy(one.start(held::notes)::join).hasCauseInstanceOf(RefusedCallException.class));
@@ -52,6 +51,16 @@ class ExactStoreTest extends TwoBookingNodes {
         save(held);
         assertCredits(100, 100, 100);
         assertThat(one.events.withCode(StoreCode.SHARED_EDIT_DISCARDED)).isEmpty();
+    }
+
+    @Test
+    void writeInAnAtomicCall_locksTheOwner() {
+        start(Kind.WOVEN);
+        Booking held = here.find(1);
+
+        here.unlocked(() -> held.add(1)).run();
+
+        assertThat(there.find(1).credit()).isEqualTo(101);
     }
 
     @Test
@@ -65,7 +74,6 @@ class ExactStoreTest extends TwoBookingNodes {
             Runnable addition = each instanceof Map
                     ? () -> ((Map<Integer, Integer>) each).put(7, 7)
                     : () -> ((Collection<Integer>) each).add(7);
-            assertRefused(here.unlocked(addition));
             assertRefused(addition);
             assertRefused(each instanceof Map<?, ?> map ? map::clear : ((Collection<?>) each)::clear);
             assertThat(all).hasToString(before);

@@ -4,6 +4,7 @@ import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.state.ChangeTracker;
 import dev.reknit.runtime.state.StateParts;
+import dev.reknit.runtime.state.UndoLog;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -69,12 +70,12 @@ public interface CommitView {
     boolean hasCheckpoint();
 
     /**
-     * Notes the arguments of a call, so that the next record saves the parts among them that the call stores.
+     * Notes the arguments of the call whose entries begin at {@code from}, so that the next record saves the parts among them that the call stores.
      *
      * @param commits whether the object is known to take part in the commit
      * @return whether one of these parts has an unreported change, which is now pending
      */
-    boolean given(List<Object> arguments, boolean commits);
+    boolean given(UndoLog log, int from, boolean commits);
 
     /** Returns whether the state may be changed by reflection, so that every save compares all parts. */
     boolean isAlwaysAudited();

@@ -2,9 +2,13 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.state.ChangedKey;
+import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.StateRoots;
 import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.UndoGroup;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * a JSON mapper does. So each is compared with its saved fields. Those that differ, and those that the call stores, are
  * audited with all parts behind them. If the call has changed nothing, all are. Guarded by the object's lock.
  */
-final class GivenParts implements LongConsumer {
+final class GivenParts implements LongConsumer, ChangedObjects {
     private static final Set<Class<?>> KNOWN = Set.of(
             ArrayList.class,
             HashSet.class,
@@ -36,19 +40,30 @@ final class GivenParts implements LongConsumer {
     private final ObjectTable table;
     private final ArrayList<Marked> parts = new ArrayList<>(0);
 
-    /** The numbers of the {@link #parts}; sorted while a record is encoded. */
+    /** The numbers of the {@link #parts}, sorted. */
     private long[] numbers = new long[4];
 
-    /** The indexes of the {@link #numbers} that the record refers to. */
+    /** The indexes of the {@link #numbers} that the call has stored. */
     private final BitSet stored = new BitSet();
+
+    /** Whether the undo log has an entry for anything. */
+    private boolean hasWritten;
 
     GivenParts(ObjectTable table) {
         this.table = table;
     }
 
     /** Implements {@link CommitView#given}. */
-    boolean add(List<Object> arguments, boolean commits, ReflectedWrites audit, PendingChanges pending) {
-        addAll(arguments);
+    boolean add(UndoLog log, int from, boolean commits, ReflectedWrites audit, PendingChanges pending) {
+        parts.clear();
+        stored.clear();
+        addAll(StateRoots.arguments(log));
+        if (parts.isEmpty()) {
+            return false;
+        }
+        Arrays.sort(numbers, 0, parts.size());
+        hasWritten = false;
+        log.changedSince(from, this);
         List<Object> edited = findEdited(audit);
         for (int i = 0; i < edited.size(); i++) {
             pending.found.accept(edited.get(i));
@@ -120,12 +135,32 @@ final class GivenParts implements LongConsumer {
     /** Returns the receiver of the numbers that the next record refers to; null if there are no parts. */
     @Nullable
     LongConsumer beginRecord() {
-        if (parts.isEmpty()) {
-            return null;
+        return parts.isEmpty() ? null : this;
+    }
+
+    @Override
+    public void changed(Object object) {
+        hasWritten = true;
+    }
+
+    /** A set that already has an element gets no reference to it in the record. */
+    @Override
+    public void changed(Object collection, @Nullable Object key) {
+        hasWritten = true;
+        if (collection instanceof Set
+                && (key instanceof ChangedKey changed ? changed.key() : key) instanceof Marked part) {
+            accept(table.number(part));
         }
-        Arrays.sort(numbers, 0, parts.size());
-        stored.clear();
-        return this;
+    }
+
+    @Override
+    public void changedMutableKey(Object collection, Object key) {
+        changed(collection, key);
+    }
+
+    @Override
+    public void copied(UndoGroup all) {
+        // A copy is a precaution, and the record shows any change.
     }
 
     @Override
@@ -138,16 +173,17 @@ final class GivenParts implements LongConsumer {
 
     /** Returns the changed parts that an encoded record lacks, and forgets the given ones. */
     List<Object> takeEdits(EncodedCheckpoint record, ReflectedWrites audit) {
-        List<Object> toAudit = takeStored(record.records().chunkBytes() == 0);
+        List<Object> toAudit = takeStored(!hasWritten || record.records().chunkBytes() == 0);
         boolean hasWholeState = record.base() == 0;
         return toAudit.isEmpty() || hasWholeState ? List.of() : audit.findBehind(toAudit);
     }
 
-    private List<Object> takeStored(boolean isRecordEmpty) {
-        List<Object> found = parts.isEmpty() || (stored.isEmpty() && !isRecordEmpty) ? List.of() : new ArrayList<>();
+    private List<Object> takeStored(boolean hasChangedNothing) {
+        List<Object> found =
+                parts.isEmpty() || (stored.isEmpty() && !hasChangedNothing) ? List.of() : new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
             int index = Arrays.binarySearch(numbers, 0, parts.size(), table.number(parts.get(i)));
-            if (isRecordEmpty || (index >= 0 && stored.get(index))) {
+            if (hasChangedNothing || (index >= 0 && stored.get(index))) {
                 found.add(parts.get(i));
             }
         }

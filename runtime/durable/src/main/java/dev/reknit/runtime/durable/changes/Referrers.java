@@ -69,8 +69,7 @@ final class Referrers {
     }
 
     /**
-     * Returns those of some parts that have left the state, and all objects that still lead to them; null if only a
-     * search can tell.
+     * Returns those of some parts that have left the state, with all objects that still lead to them, and the parts that have left with them; null if only a search can tell.
      */
     @Nullable
     Set<Object> unreachable(Collection<Object> parts) {
@@ -84,10 +83,19 @@ final class Referrers {
         readNew();
         tested = 0;
         Set<Object> unreachable = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (Object each : parts) {
+        Set<Object> met = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<Object> candidates = new ArrayDeque<>(parts);
+        // An untracked part reports no change while it is away, so it must not count as saved if it returns.
+        Consumer<Object> behind = each -> {
+            if (places.containsKey(each) && !unreachable.contains(each) && met.add(each)) {
+                candidates.add(each);
+            }
+        };
+        for (Object next = candidates.poll(); next != null; next = candidates.poll()) {
             Set<Object> above = Collections.newSetFromMap(new IdentityHashMap<>(4));
-            if (!isReachable(each, above, unreachable)) {
+            if (!isReachable(next, above, unreachable)) {
                 unreachable.addAll(above);
+                above.forEach(each -> reader.read(each, ReferenceReader.WHOLE, behind));
             }
             if (tested > 2 * added || reader.isIncomplete) {
                 return null;

@@ -258,7 +258,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         // Verify the record first, because that takes the fingerprints that are compared next.
         verifications.verifyRecord(pending.found);
         compareAfterCall(pending.found);
-        given(StateRoots.arguments(log), /* commits= */ true);
+        given(log, from, /* commits= */ true);
         StateRoots.arguments(log).clear();
     }
 
@@ -380,12 +380,12 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
-    public boolean given(List<Object> arguments, boolean commits) {
-        if (arguments.isEmpty()) {
+    public boolean given(UndoLog log, int from, boolean commits) {
+        if (StateRoots.arguments(log).isEmpty()) {
             return false;
         }
         given = given == null ? new GivenParts(table) : given;
-        return given.add(arguments, commits, reflected, pending);
+        return given.add(log, from, commits, reflected, pending);
     }
 
     private EncodedCheckpoint encodeReported() {

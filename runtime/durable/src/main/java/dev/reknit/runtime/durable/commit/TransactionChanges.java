@@ -106,7 +106,7 @@ public final class TransactionChanges implements ChangedObjects {
         found.addMoved();
         found.addUntracked();
         found.addAudited();
-        found.addGiven(StateRoots.arguments(log));
+        found.addGiven(log);
         found.addRemoved();
         found.addConstructed();
         found.noteSharedWrites(log);
@@ -543,12 +543,12 @@ public final class TransactionChanges implements ChangedObjects {
     }
 
     /** Adds the objects of which the unit has received a part that was changed by reflection. */
-    private void addGiven(List<Object> arguments) {
-        for (int i = 0; i < locked.size() && !arguments.isEmpty(); i++) {
+    private void addGiven(UndoLog log) {
+        for (int i = 0; i < locked.size() && !StateRoots.arguments(log).isEmpty(); i++) {
             CallJournal each = locked.get(i);
             boolean commits = toCommit.contains(each);
             if ((commits || (each.object().saves() && canCommitWithOthers(each)))
-                    && each.forCommit().given(arguments, commits)) {
+                    && each.forCommit().given(log, /* from= */ 0, commits)) {
                 addChanged(each);
             }
         }

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A call saves the parts that it stores, also if a mapper has changed them by reflection. */
 class StoredArgumentsTest {
-    /** These calls change something, but write no reference to the order. So only a change of its own fields shows. */
-    private static final Set<Way> WITHOUT_REFERENCE = Set.of(Way.SET, Way.IF_ABSENT, Way.ATOMIC_SET);
+    /** This call changes something, but writes no reference to the order. So only a change of its own fields shows. */
+    private static final Set<Way> WITHOUT_REFERENCE = Set.of(Way.IF_ABSENT);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private World world = new World(disk);
@@ -173,15 +173,20 @@ class StoredArgumentsTest {
     }
 
     static Stream<Arguments> waysAndSizes() {
-        return Stream.of(Way.values()).flatMap(way -> Stream.of(Arguments.of(way, 10, "new"), Arguments.of(way, 3_000, "new"), Arguments.of(way, 3_000, WITHOUT_REFERENCE.contains(way) ? "new" : "old")));
+        return Stream.of(Way.values())
+                .flatMap(way -> Stream.of(
+                        Arguments.of(way, 10, "new"),
+                        Arguments.of(way, 3_000, "new"),
+                        Arguments.of(way, 3_000, WITHOUT_REFERENCE.contains(way) ? "new" : "old")));
     }
 
     @ParameterizedTest
     @MethodSource("waysAndSizes")
     void patchedOrderThatIsSaved_survivesAKill(Way way, int size, String note) throws ReflectiveOperationException {
+        new Orders().fill(size);
+        world.close();
+        world = new World(disk);
         Orders orders = new Orders();
-        orders.fill(size);
-        orders.ship(orders.find(1));
         Order order = orders.find(7);
         set(order, "note", note);
         set(order.line, "count", 2);
