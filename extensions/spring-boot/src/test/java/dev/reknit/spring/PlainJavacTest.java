@@ -216,7 +216,8 @@ class PlainJavacTest {
 
     @Test
     void junit_attachesBeforeDiscovery_andAStoreReportsAnUnwovenClass() throws Exception {
-        assertThat(run(withAgent(), "shop.Tests")).contains("order 1");
+        assertThat(run(withAgent(), "shop.Tests", "-Dreknit.store.default.folder=reknit-store"))
+                .contains("order 1");
         assertThat(run(classPath, "shop.Plain", "-javaagent:" + AGENT + "=exclude=shop.Orders"))
                 .contains("code=RECOVERY_CLASS_NOT_WOVEN storedClass=shop.Orders", "-javaagent:");
     }

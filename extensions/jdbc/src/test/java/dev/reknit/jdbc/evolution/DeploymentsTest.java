@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DeploymentsTest {
     private static final long SEED = Long.getLong("reknit.seed", 1);
     private static final int COUNT = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 56 : 7);
-    private static final Pattern ACCEPT = Pattern.compile("acceptLoss = ([\\w.]*\\w)");
+    private static final Pattern ACCEPT = Pattern.compile("(?:acceptLoss = |\\G, )([\\w.]*\\w)");
 
     private static PostgresServer server;
 

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random programs with moves, removal, passivation, reflective copies, library collections and three releases; see
@@ -43,6 +45,13 @@ class ShippingTest {
     void programsWithoutVerification_matchTheModel() throws InterruptedException {
         run(4 * SCALE, new Size(3, 0, 2, 25, 4, Level.OFF));
         run(2 * SCALE, new Size(3, 70, 2, 25, 3, Level.OFF));
+    }
+
+    /** Untracked parts of a parcel change while it is away from a large depot, to which it returns. */
+    @ParameterizedTest
+    @ValueSource(longs = {13, 15, 19, 43})
+    void returnToALargeState_losesNoChange(long seed) throws Throwable {
+        new ShippingTrial(seed, new Size(3, 70, 2, 25, 3, Level.OFF)).run();
     }
 
     @Test

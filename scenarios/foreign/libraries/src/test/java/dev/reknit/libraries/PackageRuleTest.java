@@ -80,6 +80,7 @@ class PackageRuleTest {
                 .replace("+ password", "+ password + tags + phone + cache");
 
         assertThat(site(way, first).run(MAIN, "log in")).containsExactly("1 secret");
+        assertThat(site(way, USER).run(MAIN)).containsExactly("1 null");
         assertThat(site(way, second).run(MAIN)).containsExactly("1 null[]null{}");
     }
 

@@ -275,7 +275,7 @@ final class UpgradeMistakes {
                             "Unclaimed",
                             caller("data.step();", TALLY),
                             caller("data.step();", TALLY).replace("Data", "Info"),
-                            "has objects of com.acme.Self$Data|@FormerNames",
+                            "com.acme.Self$Data|that no class recovers|@FormerNames",
                             "2",
                             caller("data.step();", TALLY)
                                     .replace("Data", "Info")
@@ -285,7 +285,7 @@ final class UpgradeMistakes {
                             caller("data.step();", TALLY.replace("tally", "before")),
                             caller("data.step();", TALLY.replace("tally", "after"))
                                     .replace("Data", "Info"),
-                            "has objects of com.acme.Self$Data|@FormerNames",
+                            "com.acme.Self$Data|that no class recovers|@FormerNames",
                             "2",
                             caller("data.step();", "@FormerNames(\"before\") " + TALLY.replace("tally", "after"))
                                     .replace("Data", "Info")
@@ -296,8 +296,11 @@ final class UpgradeMistakes {
                             plain(SUBCLASSES.formatted("Second", "")),
                             "@Checkpointed(name = ",
                             "1",
-                            plain("final Data former = new First(); "
-                                    + SUBCLASSES.formatted("Second", "@Checkpointed(name = \"second\")"))),
+                            // The programs share a store, in which two others have given up a class.
+                            Edits.option(
+                                            "-Dreknit.store.default.acceptLoss=com.acme.FormerState0$Data,com.acme.OwnState0$Old")
+                                    + plain("final Data former = new First(); "
+                                            + SUBCLASSES.formatted("Second", "@Checkpointed(name = \"second\")"))),
                     afterUpgrade(
                             "Handled",
                             durable(HANDLED.formatted("")),

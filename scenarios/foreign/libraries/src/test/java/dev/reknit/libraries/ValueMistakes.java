@@ -304,17 +304,12 @@ final class ValueMistakes {
                             "No checkpoint|Change it in a @Checkpointed or @Journaled method|java.util.concurrent",
                             "3",
                             SYNCHRONIZED),
-                    mistake(
-                            "Shared",
-                            SHARING.formatted(""),
-                            "STATE_SHARED|keep it in one and its key in the other",
-                            "3 true",
-                            BY_KEY),
+                    mistake("Shared", SHARING.formatted(""), "belongs to both|its key in the other", "2 true", BY_KEY),
                     mistake(
                             "SharedItem",
                             SHARING.formatted(""),
-                            "STATE_SHARED|or make it durable itself",
-                            "3 true",
+                            "belongs to both|or make it durable itself",
+                            "2 true",
                             DURABLE_ITEM),
                     mistake(
                             "SharedAtomically",

@@ -301,16 +301,16 @@ class CheckTest {
     }
 
     @Test
-    void newClassBesideARemovedOne_startsIfItIsUnrelated_orTheLossIsAccepted() throws Exception {
+    void newClassBesideARemovedOne_startsOnceTheLossIsAccepted() throws Exception {
         deploy(
                 "@Checkpointed class A { int n; @Journaled void add() { n++; } } class Main { Main() { new A().add(); } }");
         String next = "@Checkpointed class B { int [[m|n]]; } class Main { Main() { new B(); } }";
 
-        version(next, 1).run(Map.of("folder", store.toString()));
-        Build similar = version(next, 2);
-        assertThatThrownBy(() -> similar.run(Map.of("folder", store.toString())))
-                .hasStackTraceContaining("reknit.store.default.acceptLoss = A");
-        similar.run(Map.of("folder", store.toString(), "acceptLoss", "A"));
+        for (Build each : List.of(version(next, 1), version(next, 2))) {
+            assertThatThrownBy(() -> each.run(Map.of("folder", store.toString())))
+                    .hasStackTraceContaining("reknit.store.default.acceptLoss = A");
+        }
+        version(next, 1).run(Map.of("folder", store.toString(), "acceptLoss", "A"));
     }
 
     @Test

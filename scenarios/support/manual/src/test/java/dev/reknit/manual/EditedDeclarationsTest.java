@@ -72,7 +72,7 @@ class EditedDeclarationsTest {
                     """, "token"),
             rejected("Money", "[[long cents = 5|java.math.BigDecimal amount]];", "needs a conversion"),
             rejected("Time", "[[Date due = new Date(5)|java.time.Instant deadline]];", "Time.due"),
-            kept("Unrelated", "", "[[long cents = 5|String note]];", "0"));
+            rejected("Unrelated", "[[long cents = 5|String note]];", "Unrelated.cents"));
 
     @TempDir
     static Path folder;

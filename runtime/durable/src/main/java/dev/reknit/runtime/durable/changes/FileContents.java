@@ -45,6 +45,7 @@ final class FileContents {
         if (isFull) {
             state.volume().stateBytes(file.records().bytes());
         }
+        pending.saved(encoding.written());
         verifications.setFile(encoding.verifier(file.records().objects())); // To be verified later.
         table.fingerprintNew(); // Takes the first fingerprints of new parts.
         // The file may never become durable, so the next record must have whatever the journal lacks of it.

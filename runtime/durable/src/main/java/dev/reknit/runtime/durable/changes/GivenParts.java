@@ -122,8 +122,8 @@ final class GivenParts implements LongConsumer, ChangedObjects {
         // The commit compares an untracked part by other means.
         if (object instanceof Marked part
                 && !CopyRules.isCopied(part)
-                && !SaveableSerializer.isOwner(part)
-                && table.isSaved(part)) {
+                && table.isSaved(part)
+                && !SaveableSerializer.isOwner(part)) {
             if (parts.size() == numbers.length) {
                 numbers = Arrays.copyOf(numbers, 2 * numbers.length);
             }

@@ -346,6 +346,7 @@ public final class PendingChanges {
     void committed(List<Object> encoded) {
         onlyInJournal.add(changed);
         onlyInJournal.add(encoded);
+        saved(encoded);
         passToReferrers();
         changed.clear();
         if (!onlyInFile.isEmpty()) {
@@ -397,6 +398,13 @@ public final class PendingChanges {
     @Nullable
     Referrers referrers() {
         return referrers == null ? null : referrers.get();
+    }
+
+    /** Passes the objects that a record or a file has saved to the index, if there is one. */
+    void saved(List<Object> encoded) {
+        if (referrers != null && referrers() instanceof Referrers index) {
+            index.saved(encoded);
+        }
     }
 
     private void passToReferrers() {

@@ -38,6 +38,15 @@ final class Referrers {
     /** The holders that report no changes, and are read by each query. */
     private final List<Object> untracked = new ArrayList<>();
 
+    /** The objects without a place that were saved since the last query. They may have left again. */
+    private final List<Object> visitors = new ArrayList<>();
+
+    /** The parts that have left, and whose changes are no longer reported. */
+    private final Set<Object> stale = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** Those of them that the running query has read again. */
+    private final Set<Object> reread = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private final Deque<Object> unread = new ArrayDeque<>();
 
     /** The number of places at the start. */
@@ -65,7 +74,7 @@ final class Referrers {
 
     /** Returns false if the index lacks changes, or holds as many removed parts as a new index would cost. */
     boolean isUsable() {
-        return changed.isKnown() && !reader.isIncomplete && added <= 2 * size;
+        return changed.isKnown() && !reader.isIncomplete && added + visitors.size() <= 2 * size;
     }
 
     /**
@@ -81,11 +90,16 @@ final class Referrers {
         changed = ChangedParts.nothing();
         untracked.forEach(each -> index(each, ReferenceReader.WHOLE));
         readNew();
+        // A saved object must be forgotten with any part behind it, or it would return without that part.
+        visitors.stream().filter(each -> !places.containsKey(each)).forEach(each -> index(each, ReferenceReader.WHOLE));
+        visitors.clear();
+        readNew();
+        reread.clear();
         tested = 0;
         Set<Object> unreachable = Collections.newSetFromMap(new IdentityHashMap<>());
         Set<Object> met = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> candidates = new ArrayDeque<>(parts);
-        // An untracked part reports no change while it is away, so it must not count as saved if it returns.
+        // These count as unsaved too, as after a search.
         Consumer<Object> behind = each -> {
             if (places.containsKey(each) && !unreachable.contains(each) && met.add(each)) {
                 candidates.add(each);
@@ -104,9 +118,23 @@ final class Referrers {
         return unreachable;
     }
 
-    /** Removes a part whose changes are no longer reported, so that it is read again if it returns. */
+    /** Notes the objects that a record or a file has saved. */
+    void saved(List<Object> encoded) {
+        for (int i = 0; i < encoded.size(); i++) {
+            Object each = encoded.get(i);
+            if (each != root && !places.containsKey(each)) {
+                visitors.add(each);
+            } else if (stale.remove(each)) {
+                changed.changed(each);
+            }
+        }
+    }
+
+    /** Notes that the changes of a part are no longer reported, so that it is read again if it returns. */
     void forget(Object part) {
-        places.remove(part);
+        if (places.containsKey(part)) {
+            stale.add(part);
+        }
     }
 
     private boolean isReachable(Object part, Set<Object> above, Set<Object> unreachable) {
@@ -140,7 +168,7 @@ final class Referrers {
     private void readNew() {
         for (Object next = unread.poll(); next != null; next = unread.poll()) {
             index(next, ReferenceReader.WHOLE);
-            if (!table.reportsWrites(next) && mayGainReferences(next)) {
+            if (!table.reportsWrites(next) && !stale.contains(next) && mayGainReferences(next)) {
                 untracked.add(next);
             }
         }
@@ -171,6 +199,9 @@ final class Referrers {
     }
 
     private void add(Object part, Object holder, Object key) {
+        if (stale.contains(part) && reread.add(part)) {
+            unread.add(part);
+        }
         Place first = places.get(part);
         int count = 0;
         for (Place each = first; each != null; each = each.next, count++) {

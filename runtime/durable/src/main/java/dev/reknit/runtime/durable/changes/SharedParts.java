@@ -118,7 +118,12 @@ final class SharedParts {
     private boolean search(Object self, Set<Object> parts, Consumer<Object> reached) {
         List<Object> all = new ArrayList<>(parts);
         all.stream().filter(each -> !table.isSaved(each)).forEach(parts::remove);
-        Set<Object> gone = Objects.requireNonNullElse(unreachable(self, all), Set.of());
+        // An untracked part may change unreported while it is away, so only a search, which forgets all that has left,
+        // will do.
+        Set<Object> gone = table.compares() ? Set.of() : Objects.requireNonNullElse(unreachable(self, all), Set.of());
+        if (table.compares()) {
+            pending.referrers = null; // It would miss the changes of these parts.
+        }
         gone.forEach(each -> table.forget(table.number(each))); // They are written again if they return.
         gone.forEach(parts::remove);
         // Removes the reachable parts from the set. Unreachable parts count as unsaved afterwards.

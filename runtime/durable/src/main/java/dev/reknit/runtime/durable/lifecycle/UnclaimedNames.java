@@ -45,6 +45,9 @@ public final class UnclaimedNames {
     /** The current and former names of the classes that have passed the check. */
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
+    /** A stored name without a class, and the remedy if it is that of the new class. */
+    private record Unclaimed(String name, String text) {}
+
     /** Creates the check of a store, which messages name by its {@code toString}. */
     public UnclaimedNames(Environment environment, Object store, StoredClasses contents, OtherStores others) {
         this.others = others;
@@ -77,7 +80,7 @@ public final class UnclaimedNames {
 
     /** Objects of the class's own name in another store are the most likely cause, so their rejection comes first. */
     private void checkNewClass(DurableClass type, Set<String> names) {
-        List<StateRecoveryException> rejections = new ArrayList<>();
+        List<Unclaimed> rejections = new ArrayList<>();
         addRejections(type, type.store(), contents, names, rejections);
         Neighbours neighbours =
                 Stores.of(environment).neighbours(type.store(), type.type().getClassLoader());
@@ -85,16 +88,22 @@ public final class UnclaimedNames {
             others.inspect(each, neighbours, there -> addRejections(type, each, there, there.names(), rejections));
         }
         if (!rejections.isEmpty()) {
-            throw rejections.getFirst();
+            List<String> all =
+                    rejections.stream().map(Unclaimed::name).distinct().toList();
+            throw new StateRecoveryException(
+                    rejections.getFirst().text
+                            + (all.size() == 1
+                                    ? ""
+                                    : "It may instead be the class of "
+                                            + String.join(" or ", all.subList(1, all.size()))
+                                            + ", which have none either. ")
+                            + new DataLoss(type, environment).howToAccept(String.join(", ", all)),
+                    null);
         }
     }
 
     private void addRejections(
-            DurableClass newClass,
-            String inStore,
-            StoredClasses stored,
-            Set<String> names,
-            List<StateRecoveryException> to) {
+            DurableClass newClass, String inStore, StoredClasses stored, Set<String> names, List<Unclaimed> to) {
         for (String each : names) {
             boolean isClaimed = (stored == contents && claimed.contains(each))
                     || each.startsWith("reknit.")
@@ -103,7 +112,7 @@ public final class UnclaimedNames {
                                     names.stream(),
                                     Stream.ofNullable(newClass.types().successor(each)))
                             .anyMatch(successor -> isStoredAs(successor, each, newClass, inStore));
-            StateRecoveryException rejection = isClaimed ? null : rejection(each, newClass, inStore, stored);
+            Unclaimed rejection = isClaimed ? null : rejection(each, newClass, inStore, stored);
             if (rejection != null) {
                 to.add(DurableClass.isNamed(newClass.type(), each) ? 0 : to.size(), rejection);
             }
@@ -165,8 +174,7 @@ public final class UnclaimedNames {
     }
 
     /** Returns null if the objects have a class, which for a custom name only their state knows, or may be lost. */
-    private @Nullable StateRecoveryException rejection(
-            String name, DurableClass newClass, String inStore, StoredClasses there) {
+    private @Nullable Unclaimed rejection(String name, DurableClass newClass, String inStore, StoredClasses there) {
         DataLoss loss = new DataLoss(newClass, environment);
         boolean isAccepted = loss.isAccepted(name)
                 || Stores.of(environment)
@@ -185,12 +193,11 @@ public final class UnclaimedNames {
                 : "If they are its objects, keep @Checkpointed(store = \"" + inStore + "\")"
                         + (DurableClass.isNamed(newClass.type(), name) ? "" : " and add " + formerNames)
                         + "; to change the store, copy the data to a new class";
-        return new StateRecoveryException(
+        return new Unclaimed(
+                name,
                 newClass.name() + " is new to store " + store
                         + (there == contents ? ", which" : ", and store " + inStore)
-                        + " has objects of " + name + " that no class recovers. " + remedy + ". "
-                        + loss.howToAccept(name),
-                null);
+                        + " has objects of " + name + " that no class recovers. " + remedy + ". ");
     }
 
     /**
