@@ -173,7 +173,8 @@ class Letter {
 }
 
 /** The argument of its pending command gains a field. */
-@Checkpointed(journal = JournalMode.CALLS)
+@Checkpointed(journal = JournalMode.CALLS) // 1 2
+@Checkpointed(journal = JournalMode.CALLS, onDivergence = dev.reknit.OnDivergence.LOG) // 3
 class Inbox {
     @Key private final String id;
     private final List<Letter> letters = new ArrayList<>();

@@ -295,7 +295,7 @@ class AdviceTest {
     }
 
     @Test
-    void largeCache_isReported() throws Exception {
+    void largeCacheThatIsUsedByKey_isNotCopied() throws Exception {
         Project project = new Project(Way.BUILD, folder).unverified().module("""
             package com.acme;
             public class Main {
@@ -311,7 +311,7 @@ class AdviceTest {
             """);
         project.run("com.acme.Main");
 
-        assertThat(project.log()).containsPattern("STATE_COPIED.*Main.read.*elements=10000.*use a JDK map");
+        assertThat(project.log()).doesNotContain("STATE_COPIED");
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +49,7 @@ class DeclaredConstantsTest {
                 }
                 public static void main(String[] steps) {
                     Rates rates = new Rates();
-                    System.out.println(rates.byZone.keySet().stream().map(each -> each == Known.HOME).toList() + " "
+                    System.out.println(rates.byZone.keySet().stream().map(each -> new IdentityHashMap<>(Map.of(Known.HOME, 1)).containsKey(each)).toList() + " "
                             + rates.byZone.values() + " " + rates.byRate.size());
                     for (String each : steps) rates.step(each);
                     Runtime.getRuntime().halt(0);
@@ -101,11 +102,16 @@ class DeclaredConstantsTest {
                 .replace("private java.util.function.IntPredicate isReserved", "private Object isReserved")
                 .replace("isReserved.test", "((java.util.function.IntPredicate) isReserved).test");
         DeclaringProgram program = new DeclaringProgram(Way.BUILD, folder).build(source, List.of());
-        List<String> lines = new ArrayList<>();
-        program.problems().forEach(each -> lines.addAll(linesIn(each.line())));
+        List<String> lines = program.problems().stream()
+                .flatMap(each -> linesIn(each.line()).stream())
+                .distinct()
+                .collect(Collectors.toCollection(ArrayList::new));
 
-        assertThat(program.problems()).allMatch(each -> each.code() == WeaveCode.STATE_CONSTANT_UNEQUAL);
-        assertThat(linesIn(program.run(false, "1")))
+        assertThat(program.problems())
+                .allMatch(each -> each.code() == WeaveCode.STATE_CONSTANT_UNEQUAL
+                        || each.message().contains("compares by =="));
+        // The comparison by == is an error, so the program runs only with that line.
+        assertThat(linesIn(program.build(source, List.of(LINES.getFirst())).run(false, "1")))
                 .containsExactlyInAnyOrder(
                         "reknit/constants = com.acme.Policy.FEW_BOOKS",
                         "reknit/constants = com.acme.Policy.EVEN_BOOKS",

@@ -2,8 +2,11 @@ package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +29,24 @@ class EvolutionTest {
         Program second = new Program(way, folder, "release2");
         assertThat(first.problems()).isEmpty();
         assertThat(second.problems()).isEmpty();
+
+        Files.writeString(
+                folder.resolve("reknit.properties"),
+                Stream.of(
+                                "Book.coupon",
+                                "Shop.byLength",
+                                "Shop.byOwner",
+                                "Shop.byTier",
+                                "Shop.coupon",
+                                "Shop.inherited",
+                                "Shop.note",
+                                "Shop.sorted",
+                                "Shop.spare",
+                                "Shop.tiers",
+                                "Shop.uses",
+                                "Shop.wrapper")
+                        .map(each -> "com.acme." + each)
+                        .collect(Collectors.joining(", ", "reknit.store.default.acceptLoss = ", "\n")));
 
         List<String> created = first.run("Shop", "create");
         String ids = created.get(0);

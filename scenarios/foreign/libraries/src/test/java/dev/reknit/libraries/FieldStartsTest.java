@@ -44,6 +44,7 @@ class FieldStartsTest {
     private static final Map<String, String> REMEDIES = Map.of(
             "Bridge", "com.acme.Bridge.toll another value than the saved one. Mark the field @Ephemeral",
             "Directory", "recoverFinals = true",
+            "Inbox", "onDivergence = OnDivergence.LOG",
             "Index", "initializeAddedFields = true",
             "Receipts", "set it in an @AfterRecovery method");
 

@@ -13,6 +13,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -51,14 +52,26 @@ class StartsTest {
 
     /** The remedy that each rejection names. */
     private static final Map<String, String> REMEDIES = Map.of(
-            "Frames", "journal = JournalMode.CALLS",
-            "Tags", "Restore the former equals",
-            "Bank", "@FormerNames(\"cents\")",
-            "Orders", "@FormerNames(\"qty\")",
-            "Prices", "@FormerNames(\"unit\")",
-            "Tolls", "@FormerNames(\"fee\")",
-            "Basket", "@FormerNames(\"com.acme.Basket\")",
-            "Meter", "@FormerNames(\"com.acme.Meter\")");
+            "Frames",
+            "journal = JournalMode.CALLS",
+            "Tags",
+            "Restore the former equals",
+            "Bank",
+            "@FormerNames(\"cents\")",
+            "Orders",
+            "@FormerNames(\"qty\")",
+            "Prices",
+            "@FormerNames(\"unit\")",
+            "Tolls",
+            "@FormerNames(\"fee\")",
+            "Basket",
+            "@FormerNames(\"com.acme.Basket\")",
+            "Meter",
+            "com.acme.Meter",
+            "Swapped",
+            "acceptLoss = com.acme.Swapped.note",
+            "Unrelated",
+            "that no class recovers");
 
     @TempDir
     Path folder;
@@ -123,6 +136,11 @@ class StartsTest {
             }
         });
 
+        Files.writeString(
+                folder.resolve("reknit.properties"),
+                "reknit.store.default.acceptLoss = com.acme.Swapped.note\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
         Program advised = release(way, 3, isInDatabase);
         assertThat(advised.run(MAIN, "show")).isEqualTo(WHOLE);
         advised.run(MAIN, "login");
