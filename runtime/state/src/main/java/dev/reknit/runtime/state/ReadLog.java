@@ -99,6 +99,9 @@ public abstract class ReadLog {
         }
     }
 
+    /** Returns whether a part that has had several owners is in none of those that the call has locked. */
+    protected abstract boolean hasLeft(Marked part);
+
     /** Called before the old value of a tracked object is logged. */
     static void writing(Object object, UndoLog log) {
         ReadLog reads = of(log);

@@ -187,7 +187,15 @@ final class Touches {
         Set<Object> covered = touches.covered(/* stateCount= */ lockedStates.size());
         copyCost = 0;
         // Copy each visited part. Copies of uncertain objects count towards a search that decides their membership.
+        ReadLog reads = ReadLog.of(log);
         PartWalk.Visitor copy = (part, layout, certain) -> {
+            // A copy would attribute the writes of its present owner's calls to this one.
+            if (reads != null
+                    && part instanceof Marked moved
+                    && ChangeTracker.isShared(moved)
+                    && reads.hasLeft(moved)) {
+                return;
+            }
             boolean isNewCopy = !tryReuseSnapshot(scope, part) && touches.add(part, layout, certain);
             if (isNewCopy) {
                 copyCost += SavedContents.sizeOf(part);

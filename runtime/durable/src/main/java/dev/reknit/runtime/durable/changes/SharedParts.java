@@ -96,7 +96,8 @@ final class SharedParts {
                 parts.forEach(pending::foundShared);
                 return false;
             }
-            return search(self, parts, pending::foundShared);
+            return search(
+                    self, parts, pending::foundShared, state.object().lock().isHeldByUnit());
         } catch (Throwable failure) {
             pending.replaced(); // The queue was taken, so only saving the whole state is safe.
             throw failure;
@@ -110,14 +111,20 @@ final class SharedParts {
         }
         Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
         parts.addAll(moved);
-        boolean _ = UndoLog.readPaused(() -> search(self, parts, _ -> {}));
+        boolean _ = UndoLog.readPaused(() -> search(self, parts, _ -> {}, /* mayBeInTransit= */ false));
         return true;
     }
 
-    /** Passes on the parts that the state still has, and releases the others. Returns whether there are others. */
-    private boolean search(Object self, Set<Object> parts, Consumer<Object> reached) {
+    /** Passes on the parts that the state still has, and releases the others. Returns whether there are others.
+     *
+     * @param mayBeInTransit whether a committing transaction may be moving them. Until their new owner has claimed them,
+     *     readers have to wait for this one, which therefore releases them only at their next change
+     */
+    private boolean search(Object self, Set<Object> parts, Consumer<Object> reached, boolean mayBeInTransit) {
         List<Object> all = new ArrayList<>(parts);
-        all.stream().filter(each -> !table.isSaved(each)).forEach(parts::remove);
+        List<Object> goneBefore =
+                all.stream().filter(each -> !table.isSaved(each)).toList();
+        goneBefore.forEach(parts::remove);
         // An untracked part may change unreported while it is away, so only a search, which forgets all that has left,
         // will do.
         Set<Object> gone = table.compares() ? Set.of() : Objects.requireNonNullElse(unreachable(self, all), Set.of());
@@ -128,7 +135,8 @@ final class SharedParts {
         gone.forEach(parts::remove);
         // Removes the reachable parts from the set. Unreachable parts count as unsaved afterwards.
         table.search(self, parts, reached);
-        all.stream().filter(each -> !table.isSaved(each)).forEach(this::release);
+        (mayBeInTransit ? goneBefore : all)
+                .stream().filter(each -> !table.isSaved(each)).forEach(this::release);
         return !parts.isEmpty() || !gone.isEmpty();
     }
 

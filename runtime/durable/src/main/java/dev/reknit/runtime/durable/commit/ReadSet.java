@@ -60,6 +60,9 @@ public final class ReadSet extends ReadLog {
     /** The method whose last call on this thread had a conflict. */
     private static final ThreadLocal<@Nullable Site> CONFLICTED = Unloading.threadLocal();
 
+    /** The number of waits for a busy object, after which a read locks it. */
+    private static final int MAX_WAITS = 8;
+
     private final AtomicUnit unit;
     private final Site site;
 
@@ -200,14 +203,21 @@ public final class ReadSet extends ReadLog {
             unit.lock(root, site);
             return;
         }
-        // Waiting for a running call spares a conflict with it, unless that call needs a monitor of this thread.
-        if (lock.isLocked() && !Thread.holdsLock(root)) {
+        // A version counts only if the lock is free afterwards. A call that still holds the lock may have raised the
+        // version already, and be about to pass a part on. A call that needs a monitor of this thread is not awaited.
+        int version = lock.version();
+        for (int waits = 0; lock.isLocked() && !Thread.holdsLock(root); waits++) {
+            if (waits == MAX_WAITS) {
+                unit.lock(root, site);
+                return;
+            }
             awaitRelease(root, lock, site);
+            version = lock.version();
         }
         if (reads.isEmpty()) {
             reads = new HashMap<>(4);
         }
-        reads.put(lock, new Read(root, object, lock.version()));
+        reads.put(lock, new Read(root, object, version));
     }
 
     /** Returns the state that an object's mark names; null if there is none, or if this thread has locked it. */
@@ -330,6 +340,11 @@ public final class ReadSet extends ReadLog {
 
     private static Set<Object> newIdentitySet() {
         return Collections.newSetFromMap(new IdentityHashMap<>(2));
+    }
+
+    @Override
+    protected boolean hasLeft(Marked part) {
+        return !possibleOwners().unlocked(part).isEmpty() && !PossibleOwners.isInLocked(part);
     }
 
     @Override

@@ -201,6 +201,11 @@ class ReadBarriersTest {
 
     /** Notes whether an atomic call has reported a collection. */
     private static final class Barriers extends ReadLog {
+        @Override
+        protected boolean hasLeft(Marked part) {
+            return false;
+        }
+
         private final Marked collection;
         private boolean arePassed;
 

@@ -44,10 +44,7 @@ class DivergenceTest {
         }
     }
 
-    @Checkpointed(
-            name = "tickets",
-            onDivergence = OnDivergence.REFUSE,
-            journal = JournalMode.CALLS)
+    @Checkpointed(name = "tickets", onDivergence = OnDivergence.REFUSE, journal = JournalMode.CALLS)
     static final class Strict extends Tickets {}
 
     private void openThree(Supplier<Tickets> constructor) {
