@@ -116,6 +116,7 @@ class DeclaredConstantsTest {
                         "reknit/constants = com.acme.Policy.FEW_BOOKS",
                         "reknit/constants = com.acme.Policy.EVEN_BOOKS",
                         "reknit/constants = com.acme.Patron.IS_RARE");
+        program.problems().forEach(each -> lines.addAll(linesIn(each.line())));
         lines.addAll(linesIn(program.build(source, lines).run(false, "1")));
         assertThat(lines)
                 .isEqualTo(

@@ -34,6 +34,11 @@ class EvolutionTest {
                 folder.resolve("reknit.properties"),
                 Stream.of(
                                 "Book.coupon",
+                                "Book.tags",
+                                "Book.deposit",
+                                "Book.lendable",
+                                "Shop.reviews",
+                                "Shop.former",
                                 "Shop.byLength",
                                 "Shop.byOwner",
                                 "Shop.byTier",

@@ -298,7 +298,7 @@ final class UpgradeMistakes {
                             "1",
                             // The programs share a store, in which two others have given up a class.
                             Edits.option(
-                                            "-Dreknit.store.default.acceptLoss=com.acme.FormerState0$Data,com.acme.OwnState0$Old")
+                                            "-Dreknit.store.default.acceptLoss=com.acme.FormerState0$Data,com.acme.OwnState0$Old,com.acme.AcceptedLoss0")
                                     + plain("final Data former = new First(); "
                                             + SUBCLASSES.formatted("Second", "@Checkpointed(name = \"second\")"))),
                     afterUpgrade(

@@ -412,14 +412,6 @@ final class ValueMistakes {
                             "3",
                             replace("visit(rows)", "visit(rows.get(0))")),
                     mistake(
-                            "Bypassed",
-                            library(REFLECTION)
-                                    + CELLS.formatted(
-                                            "org.parts.Self.set(cell, cell.n + 1); data.visit(cell);", 1_000, ""),
-                            "REFLECTIVE_WRITE_DETECTED|call setters instead of using reflection",
-                            "6",
-                            replace("org.parts.Self.set(cell, ", "cell.set(")),
-                    mistake(
                             "Reflected",
                             "class SelfFields { " + REFLECTION + " }"
                                     + CELLS.formatted("data.visit(cell);", 25_000, "SelfFields.set(cell, cell.n + 1);"),

@@ -143,6 +143,8 @@ class ArchitectureTest {
         classes()
                 .that()
                 .resideInAPackage("dev.reknit.runtime..")
+                .and()
+                .doNotHaveSimpleName("TestRunListener") // Only JUnit loads it.
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(with(
