@@ -576,7 +576,8 @@ public abstract class ChangeTracker {
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
-    static boolean hasNumber(Marked object) {
+    /** Returns whether any tracker has given an object a number. */
+    public static boolean hasNumber(Marked object) {
         return (object.reknit$mark() & NUMBER_MASK) != 0;
     }
 

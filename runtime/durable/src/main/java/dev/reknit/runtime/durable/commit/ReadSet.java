@@ -122,20 +122,23 @@ public final class ReadSet extends ReadLog {
             if (!InstanceLock.of(object).isHeldByCurrentThread()) {
                 readObject(target.calls().object());
             }
-        } else if (readOwner == null || !readOwner.keeps(object) || ChangeTracker.isShared(object)) {
+        } else if (readOwner == null || ChangeTracker.isShared(object) || !readOwner.keeps(object)) {
             isolateMarked(object, /* locks= */ false);
         }
     }
 
     private void isolateMarked(Marked part, boolean locks) {
+        // The mark of a shared part may name a former owner. That object can release the part at any moment, without a
+        // new version. So the flag is read before the owner.
+        boolean isShared = ChangeTracker.isShared(part);
         CommitView owner = unlockedOwner(part);
-        if (ChangeTracker.isShared(part)) { // The mark may name a former owner.
+        if (isShared || ChangeTracker.isShared(part)) {
             isolate(part, locks);
         } else if (owner != null && hasRead(owner.object().lock())) {
             if (locks) {
                 lock(owner.object());
             } else {
-                readOwner = ChangeTracker.of(part);
+                readOwner = owner.table().changeTracker();
             }
         } else if (owner != null && mayBePart(part, owner)) {
             isolate(part, locks);
@@ -234,11 +237,12 @@ public final class ReadSet extends ReadLog {
         return owner;
     }
 
-    /** The result of a call has the mark of the called object too, but no number. */
+    /**
+     * The result of a call has the mark of the called object too, but no number. Any owner's number counts, since the
+     * part may have moved since its mark was read.
+     */
     private static boolean mayBePart(Marked object, CommitView owner) {
-        return !owner.isClosed()
-                && (owner.table().changeTracker().number(object) != 0
-                        || owner.pending().mayHaveNewParts());
+        return !owner.isClosed() && (owner.pending().mayHaveNewParts() || ChangeTracker.hasNumber(object));
     }
 
     /**
@@ -305,7 +309,7 @@ public final class ReadSet extends ReadLog {
 
     @Override
     protected void expose(Marked holder, @Nullable Object part) {
-        if ((unlockedOwner(holder) != null || ChangeTracker.isShared(holder))
+        if ((ChangeTracker.isShared(holder) || unlockedOwner(holder) != null)
                 && (part == null || !(CopyRules.isRecordOfValues(part) || FixedObjects.isFixed(part)))) {
             isolateMarked(holder, /* locks= */ true);
         }
