@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -102,7 +103,9 @@ public abstract class RepositoryContract extends Places {
     @Test
     void lostVolume_failsTheStart_untilTheStoreIsRestored() throws IOException {
         book("main", "sold", schedule());
-        try (Program other = start("other", schedule())) {
+        String[] beside = Arrays.copyOf(schedule(), schedule().length + 1);
+        beside[beside.length - 1] = "acceptLoss=" + at("store").toRealPath();
+        try (Program other = start("other", beside)) {
             ledger(other, "main").book("of another store");
         }
         Files.move(at("store"), at("lost"));
