@@ -34,6 +34,7 @@ module dev.reknit.policies {
             dev.reknit.springboot,
             dev.reknit.weaver;
     exports dev.reknit.runtime.repeat to
+            dev.reknit.durable,
             dev.reknit.workflow;
     exports dev.reknit.runtime.internal to
             dev.reknit.aspectj,

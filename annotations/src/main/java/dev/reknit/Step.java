@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  * run. A replay repeats the changes that a step has made to its arguments. An {@link Atomic} or {@link Journaled} step
  * commits together with its record, and so takes effect exactly once. It runs again if its transaction meets a
  * deadlock, a serialization failure or an outage of the store's database, unless it loses its connection five times in
- * a row.
+ * a row. Any other step that changes a durable object must be declared {@link Idempotent}.
  *
  * <p>Policies apply inside the step. Outside of a workflow run, or within another step, the method is called like any
  * other. An override or implementation of a step or undo method inherits this annotation.

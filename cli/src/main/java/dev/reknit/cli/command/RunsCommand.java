@@ -22,6 +22,7 @@ import dev.reknit.runtime.view.Json;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.operator.Remedies;
+import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.operator.WorkflowsMXBean;
 import dev.reknit.workflow.internal.operator.WorkflowsMXBean.Changes;
 import dev.reknit.workflow.internal.store.RunReader;
@@ -570,9 +571,11 @@ public final class RunsCommand implements Callable<Integer> {
                     + (each.error().isEmpty() || record.message().isEmpty() ? "" : ": " + record.message());
             table.add(
                     time(each.time()),
-                    word(each.kind()),
+                    RunViews.word(each),
                     each.position() < 0 && !isNote ? "undo " + -each.position() : count(Math.max(0, each.position())),
-                    Texts.cut(Texts.plain(each.name()), NAME_COLUMNS),
+                    RunViews.isStartOfChild(each)
+                            ? RunTexts.label(each.name().substring(RunStore.CHILD_START.length()), record.message())
+                            : Texts.cut(Texts.plain(each.name()), NAME_COLUMNS),
                     count(each.attempt()),
                     Texts.cut(Texts.plain(exception), REASON_COLUMNS));
             trace = record.trace().isEmpty() ? trace : record.trace();

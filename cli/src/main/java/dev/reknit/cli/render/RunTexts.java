@@ -54,7 +54,7 @@ public final class RunTexts {
                                 ? ""
                                 : "in " + summary.step() + " since " + time.apply(summary.stepSince()),
                         summary.owner().isEmpty() ? "" : "in " + summary.owner(),
-                        summary.activity() == Activity.RETRYING ? exception(summary) : "")
+                        summary.activity() == Activity.RETRYING ? exception(summary) : summary.message())
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining("; "));
     }

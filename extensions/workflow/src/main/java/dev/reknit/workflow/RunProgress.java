@@ -8,7 +8,7 @@ import java.util.Optional;
  * Where a run is.
  *
  * @param name the awaited message, or the step that is executing or retried, or that has blocked or failed the run;
- *     otherwise empty. A step that executes in another process appears here only once it has run for a second
+ *     in a map, a count such as {@code 2 of 3 items}; otherwise empty. A step that executes in another process appears here only once it has run for a second
  * @param until the end of the sleep, the timeout of the wait for a message, or the time of the next attempt. In
  *     {@link ChildRun#await}, which has no timeout, it is about a thousand years ahead
  * @param completedSteps the names of the steps that have returned, in their order

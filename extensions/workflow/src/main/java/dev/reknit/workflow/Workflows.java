@@ -4,6 +4,7 @@ import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.engine.Registration;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -28,6 +29,31 @@ public final class Workflows {
     }
 
     /**
+     * The work for one item of {@link #map}.
+     *
+     * @param <T> the item
+     * @param <R> its result
+     * @param <X> the checked exception of its step
+     */
+    @FunctionalInterface
+    public interface ItemFunction<T extends @Nullable Object, R extends @Nullable Object, X extends Exception> {
+        /** Calls at most one step, and returns the result of the item. */
+        R apply(T item) throws X;
+    }
+
+    /**
+     * The work for one item of {@link #forEach}.
+     *
+     * @param <T> the item
+     * @param <X> the checked exception of its step
+     */
+    @FunctionalInterface
+    public interface ItemAction<T extends @Nullable Object, X extends Exception> {
+        /** Calls at most one step. */
+        void accept(T item) throws X;
+    }
+
+    /**
      * Makes an object the receiver of its workflows, and resumes their unfinished runs.
      *
      * @param receiver a fully initialized object, or a class for static methods
@@ -45,6 +71,35 @@ public final class Workflows {
      */
     public static WorkflowRun start(Call call) {
         return Engines.start(call);
+    }
+
+    /**
+     * Runs a step for each item of a list, from a workflow's body. The items start in their order, on virtual threads.
+     * Each has the step's policies, its own {@link #stepKey} and its own compensation. After a crash, only the
+     * unfinished items run.
+     *
+     * <pre>{@code
+     * List<String> summaries = Workflows.map(chapters, 8, this::summarize);
+     * }</pre>
+     *
+     * <p>If the function throws, no further item starts. The running ones finish, and this method then throws the
+     * exception of the first failed item in the list.
+     *
+     * @param items at most a million
+     * @param concurrency the number of items that may run at a time, from 1 to 1,000
+     * @param function calls at most one step, and no other method that needs a body. It is replayed like the body, and
+     *     must not change data that several items share
+     * @return the unmodifiable results, in the order of the items
+     */
+    public static <T extends @Nullable Object, R extends @Nullable Object, X extends Exception> List<R> map(
+            List<? extends T> items, int concurrency, ItemFunction<T, R, X> function) throws X {
+        return Engines.map(items, concurrency, function);
+    }
+
+    /** Like {@link #map}, for a step without a result. */
+    public static <T extends @Nullable Object, X extends Exception> void forEach(
+            List<? extends T> items, int concurrency, ItemAction<T, X> action) throws X {
+        Engines.forEach(items, concurrency, action);
     }
 
     /**

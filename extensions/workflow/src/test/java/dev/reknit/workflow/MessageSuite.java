@@ -224,7 +224,7 @@ public abstract class MessageSuite extends DeskFixture {
         assertThatThrownBy(() -> Workflows.receive("a", String.class, Duration.ZERO))
                 .hasMessageContaining("outside");
         script.code = () -> Workflows.send("approve", "k", "approval", ANN);
-        assertThatThrownBy(this::run).hasMessageContaining("Call it in a step");
+        assertThatThrownBy(this::run).hasMessageContaining("call it in a step");
     }
 
     @Test

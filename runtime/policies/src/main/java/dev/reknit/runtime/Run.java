@@ -107,6 +107,8 @@ public final class Run {
      */
     private boolean isEndReported;
 
+    private boolean omitsCount;
+
     // ---- values that one layer provides for another
 
     /** The tracker of the attempt's unfinished work; null unless a bulkhead needs to know when that work has ended. */
@@ -437,7 +439,9 @@ public final class Run {
     private void count(boolean returned) {
         if (!isEndReported) {
             isEndReported = true;
-            chain.ended(returned, usedFallback);
+            if (!omitsCount) {
+                countAs(returned);
+            }
         }
     }
 
@@ -658,6 +662,18 @@ public final class Run {
      */
     public void omitSpans() {
         trace = null;
+    }
+
+    /** Leaves it to a workflow to {@linkplain #countAs count} this call, since it may be a replay. */
+    @Internal
+    public void omitCount() {
+        omitsCount = true;
+    }
+
+    /** Counts this call in the meters. */
+    @Internal
+    public void countAs(boolean returned) {
+        chain.ended(returned, usedFallback);
     }
 
     // ---- the call and its collaborators

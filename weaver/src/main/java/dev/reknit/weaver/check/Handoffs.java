@@ -124,7 +124,7 @@ public final class Handoffs {
     }
 
     /** Returns the values that the class of a field assigns to that field. */
-    Stream<Value> storedIn(Use field) {
+    public Stream<Value> storedIn(Use field) {
         return flowsOf(field.owner()).values().stream()
                 .flatMap(each -> each.values().stream())
                 .filter(each -> each.opcode == Opcodes.PUTFIELD || each.opcode == Opcodes.PUTSTATIC)
@@ -133,7 +133,7 @@ public final class Handoffs {
     }
 
     /** Returns the method that a call names, if that is the application's and has code. */
-    Optional<Use> declarationOf(Use call) {
+    public Optional<Use> declarationOf(Use call) {
         return (application.has(call.owner()) ? ownerOf(call) : Optional.<ClassModel>empty())
                 .filter(owner -> application.has(owner.name()) && !isAbstract(call))
                 .map(owner -> new Use(/* isField= */ false, owner.name(), call.name(), call.descriptor()));
@@ -183,7 +183,8 @@ public final class Handoffs {
                 .findFirst();
     }
 
-    Stream<Value> valuesOf(Use method) {
+    /** Returns the instructions of a declared method. */
+    public Stream<Value> valuesOf(Use method) {
         return flowOf(method).stream().flatMap(each -> each.values().stream());
     }
 

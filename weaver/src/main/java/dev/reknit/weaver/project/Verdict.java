@@ -19,7 +19,6 @@ final class Verdict {
             WeaveCode.REST_CLIENT_UNGUARDED,
             WeaveCode.STATE_MODULE_UNWOVEN,
             WeaveCode.STATE_CONSTANT_UNEQUAL,
-            WeaveCode.WORKFLOW_CALL_REJECTED,
             WeaveCode.STATE_LIBRARY_FIELD,
             WeaveCode.LIBRARY_UNWOVEN,
             WeaveCode.STATE_EMPTY,

@@ -131,7 +131,7 @@ class WorkflowBuildTest {
         "Reference, ERROR, write a class",
         "Unsaveable, ERROR, the result is a java.lang.Thread",
         "Misses, WARNING, catches only StepFailedException from the step fail",
-        "Starts, WARNING, calls Workflows.start in its body",
+        "Starts, ERROR, calls Workflows.start in its body",
         "InFinally, WARNING, keeps its thread during Workflows.sleep",
         "InMonitor, WARNING, keeps its thread during Workflows.sleep",
         "HelperInFinally, WARNING, keeps its thread during Workflows.sleep",

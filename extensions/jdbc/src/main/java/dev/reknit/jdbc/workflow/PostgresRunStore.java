@@ -254,21 +254,35 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
-        Object[] parameters = steps.parameters(run, record, state.name(), reason, run.id(), run.epoch());
-        List<Boolean> cancelled = AtomicUnit.current() != null
-                ? transactions.join(true, connection -> append(connection, false, parameters))
-                : call("record a step", (connection, again) -> append(connection, again, parameters));
-        if (cancelled.isEmpty()) {
-            throw new FencedException(run);
-        }
-        return cancelled.get(0);
+        return append(run, record, state, reason, /* mayBeTaken= */ false).isCancelled;
     }
 
-    private static List<Boolean> append(Connection connection, boolean again, Object[] parameters) throws SQLException {
+    /** If the answer to a successful insertion is lost, the repeated statement reports its index as taken. */
+    @Override
+    public Insertion recordIfFree(StoredRun run, StoredRecord record, String reason) {
+        Appended result = append(run, record, RunState.RUNNING, reason, /* mayBeTaken= */ true);
+        return result.isInserted ? Insertion.into(result.isCancelled) : Insertion.INDEX_TAKEN;
+    }
+
+    private record Appended(boolean isCancelled, boolean isInserted) {}
+
+    private Appended append(StoredRun run, StoredRecord record, RunState state, String reason, boolean mayBeTaken) {
+        Object[] parameters = steps.parameters(run, record, state.name(), reason, run.id(), run.epoch());
+        List<Appended> result = AtomicUnit.current() != null
+                ? transactions.join(true, connection -> append(connection, mayBeTaken, parameters))
+                : call("record a step", (connection, again) -> append(connection, again || mayBeTaken, parameters));
+        if (result.isEmpty()) {
+            throw new FencedException(run);
+        }
+        return result.getFirst();
+    }
+
+    private static List<Appended> append(Connection connection, boolean mayBeTaken, Object[] parameters)
+            throws SQLException {
         String sql = "with r as (update reknit_run set state = ?, claims = 0, reason = ?" + OWNED
-                + " returning id, cancelled), s as (" + StepRows.INSERT + (again ? " on conflict do nothing" : "")
-                + ") select cancelled from r";
-        return Sql.list(connection, sql, row -> row.getBoolean(1), parameters);
+                + " returning id, cancelled), s as (" + StepRows.INSERT + (mayBeTaken ? " on conflict do nothing" : "")
+                + " returning true) select cancelled, exists (select from s) from r";
+        return Sql.list(connection, sql, row -> new Appended(row.getBoolean(1), row.getBoolean(2)), parameters);
     }
 
     @Override
@@ -359,6 +373,14 @@ public final class PostgresRunStore implements RunStore {
         return workflows.stream()
                 .mapToLong(each -> Long.parseLong(each.substring(each.lastIndexOf('#') + 1)))
                 .toArray();
+    }
+
+    @Override
+    public void bringForward(long dueBy, long millis) {
+        long now = now();
+        String sql = "update reknit_run set due = least(?, due - ?) where store = ? and not " + ENDED
+                + " and due > ? and due <= ?" + DURABLY;
+        call("reschedule runs", (connection, again) -> Sql.update(connection, sql, now, millis, store, now, dueBy));
     }
 
     @Override

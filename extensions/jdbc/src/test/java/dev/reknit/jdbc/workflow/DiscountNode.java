@@ -9,15 +9,21 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** A process whose runs write each kind of record that 0.1.0-M11 lacks. It also runs with the jars of that release. */
+/** A process whose runs write each kind of record that 0.1.0-M11 lacks. It also runs with the jars of older releases. */
 final class DiscountNode {
     private static final Duration MONTH = Duration.ofDays(30);
-    private static final boolean CAN_REPLY = Stream.of(Workflows.class.getMethods())
-            .anyMatch(each -> each.getName().equals("reply"));
+    private static final boolean CAN_REPLY = hasMethod("reply");
+    private static final boolean CAN_MAP = hasMethod("forEach");
 
     private DiscountNode() {}
+
+    private static boolean hasMethod(String name) {
+        return Stream.of(Workflows.class.getMethods())
+                .anyMatch(each -> each.getName().equals(name));
+    }
 
     /** Serves the default store until the input ends. A line is {@code start KIND} or {@code approve KIND}. */
     public static void main(String[] arguments) {
@@ -52,6 +58,13 @@ final class DiscountNode {
             case "replied" -> {
                 if (CAN_REPLY) {
                     Workflows.reply("card", "accepted");
+                }
+            }
+            case "mapped" -> {
+                if (CAN_MAP) {
+                    Workflows.forEach(List.of(1, 2), 2, _ -> reserve());
+                } else {
+                    reserve();
                 }
             }
             default -> {}

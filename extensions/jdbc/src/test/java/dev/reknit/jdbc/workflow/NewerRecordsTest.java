@@ -15,21 +15,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** In a rolling update, a process of 0.1.0-M11 leaves the runs with newer records to one of this build. */
+/** In a rolling update, a process of an older release leaves the runs with newer records to one of this build. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Tag("integration")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class NewerRecordsTest {
-    private static final String M11 = "9d9269ae";
     private static final Path SOURCE = Path.of("src/test/java/dev/reknit/jdbc/workflow/DiscountNode.java");
-    private static final List<String> KINDS = List.of("plain", "changed", "thrown", "begun", "replied");
+    private static final List<String> KINDS = List.of("plain", "changed", "thrown", "begun", "replied", "mapped");
 
     @AutoClose
     private final PostgresDatabase database = new PostgresDatabase();
@@ -46,25 +46,30 @@ class NewerRecordsTest {
         }
     }
 
-    @Test
-    void olderRelease_replaysNoRecordThatItDoesNotUnderstand(@TempDir Path folder) throws Exception {
-        String released = LastRelease.withWoven(LastRelease.classPath(M11), SOURCE, folder);
+    /** The releases are 0.1.0-M11 and 0.1.0-M12. */
+    @ParameterizedTest
+    @CsvSource({"9d9269ae, 1", "f59a90e7, 5"})
+    void olderRelease_replaysNoRecordThatItDoesNotUnderstand(String commit, int understood, @TempDir Path folder)
+            throws Exception {
+        List<String> charges =
+                List.of("plain 100", "changed 80", "thrown 79", "begun 100", "replied 100", "mapped 100");
+        String released = LastRelease.withWoven(LastRelease.classPath(commit), SOURCE, folder);
         String current = LastRelease.withWoven(System.getProperty("java.class.path"), SOURCE, folder);
 
         NodeProcess first = launch(current);
         KINDS.forEach(each -> first.send("start " + each));
-        first.await("effect ", 3);
+        first.await("effect ", 5);
         awaitRuns(KINDS.size(), "state = 'WAITING' and owner = '' and due > created + 86400000");
-        assertThat(stop(first)).containsExactlyInAnyOrder("discount", "discount", "reserve");
+        assertThat(stop(first)).containsExactlyInAnyOrder("discount", "discount", "reserve", "reserve", "reserve");
 
         NodeProcess old = launch(released);
         KINDS.forEach(each -> old.send("approve " + each));
         awaitRuns(KINDS.size(), "state in ('DONE', 'BLOCKED') or reason like '%handed over%'");
-        assertThat(stop(old)).containsExactly("plain 100");
+        assertThat(stop(old)).containsExactlyInAnyOrderElementsOf(charges.subList(0, understood));
 
         NodeProcess last = launch(current);
         awaitRuns(KINDS.size(), "state = 'DONE'");
-        assertThat(stop(last)).containsExactlyInAnyOrder("changed 80", "thrown 79", "begun 100", "replied 100");
+        assertThat(stop(last)).containsExactlyInAnyOrderElementsOf(charges.subList(understood, charges.size()));
     }
 
     private NodeProcess launch(String classPath) throws IOException {

@@ -6,10 +6,13 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.samples.postgres.PostgresDatabase;
 import dev.reknit.workflow.ArgumentSuite;
+import dev.reknit.workflow.BodyCallSuite;
 import dev.reknit.workflow.ChildRunSuite;
 import dev.reknit.workflow.ConcurrentSendersSuite;
 import dev.reknit.workflow.ContinuationSuite;
 import dev.reknit.workflow.FamilyCrashSuite;
+import dev.reknit.workflow.MapCrashSuite;
+import dev.reknit.workflow.MapSuite;
 import dev.reknit.workflow.RepetitionSuite;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Child runs, published values, continuations and replays in a shared store. */
+/** Child runs, maps, published values, continuations and replays in a shared store. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Tag("integration")
 class PostgresFamilyTest {
@@ -94,6 +97,30 @@ class PostgresFamilyTest {
     @Nested
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     class Repetitions extends RepetitionSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareAtomically(empty);
+        }
+    }
+
+    @Nested
+    class Maps extends MapSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareAtomically(empty);
+        }
+    }
+
+    @Nested
+    class MapCrashes extends MapCrashSuite {
+        @Override
+        protected void configure(Environment empty) {
+            shareAtomically(empty);
+        }
+    }
+
+    @Nested
+    class CallsOfBodies extends BodyCallSuite {
         @Override
         protected void configure(Environment empty) {
             shareAtomically(empty);

@@ -21,8 +21,10 @@ import dev.reknit.workflow.internal.engine.RunHandle;
 import dev.reknit.workflow.internal.engine.Selection;
 import dev.reknit.workflow.internal.engine.ServedWorkflow;
 import dev.reknit.workflow.internal.engine.WorkflowSettings;
+import dev.reknit.workflow.internal.execution.BodyRefusals;
 import dev.reknit.workflow.internal.execution.DeferredCall;
 import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.MapCall;
 import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.execution.Overrides;
 import dev.reknit.workflow.internal.execution.StepCall;
@@ -107,6 +109,7 @@ public final class Engines {
 
     /** Registers the receiver of workflows: an object, or a class for static methods. */
     public static Registration register(Object receiver) {
+        BodyRefusals.check("Workflows.serve");
         Class<?> type = receiver instanceof Class<?> given ? given : receiver.getClass();
         List<Method> methods = workflowMethods(type)
                 // A class as the receiver serves only its static methods.
@@ -250,10 +253,7 @@ public final class Engines {
 
     /** Implements {@link Workflows#start}. */
     public static WorkflowRun start(Workflows.Call call) {
-        if (inBody()) {
-            throw new RefusedCallException(
-                    "Workflows.start is called by the body of a workflow, so each replay would repeat it. Call it in a step, or use Workflows.startChild");
-        }
+        BodyRefusals.check("Workflows.start");
         return intercept("start", call, (served, arguments) -> served.begin(arguments, /* direct= */ false));
     }
 
@@ -285,6 +285,30 @@ public final class Engines {
     }
 
     // ---- Calls of a body
+
+    /** Implements {@link Workflows#map}. */
+    @SuppressWarnings("unchecked") // The function gets the items of the list, and the list has its results.
+    public static <T extends @Nullable Object, R extends @Nullable Object> List<R> map(
+            List<? extends T> items, int concurrency, Workflows.ItemFunction<T, R, ?> function) {
+        return (List<R>) MapCall.run(
+                requireBody("map"),
+                items,
+                concurrency,
+                item -> function.apply((T) item),
+                function,
+                /* keepsResults= */ true);
+    }
+
+    /** Implements {@link Workflows#forEach}. */
+    @SuppressWarnings("unchecked") // The action gets the items of the list.
+    public static <T extends @Nullable Object> void forEach(
+            List<? extends T> items, int concurrency, Workflows.ItemAction<T, ?> action) {
+        MapCall.Function adapted = item -> {
+            action.accept((T) item);
+            return null;
+        };
+        List<?> _ = MapCall.run(requireBody("forEach"), items, concurrency, adapted, action, /* keepsResults= */ false);
+    }
 
     /** Implements {@link Workflows#sleep}. */
     public static void sleep(Duration duration) {
@@ -332,6 +356,7 @@ public final class Engines {
     /** Implements {@link Workflows#publish}. */
     public static void publish(Object value) {
         requireBody("publish")
+                .waits
                 .publish(Objects.requireNonNull(
                         value, "The published value is null. Publish a value, such as a string"));
     }
@@ -346,6 +371,10 @@ public final class Engines {
         if (execution == null) {
             throw new Misuse.Place("Workflows." + method
                     + " is called outside of a workflow's body. Call it in a @Workflow method, between steps");
+        }
+        if (execution.itemPosition() != 0) {
+            throw new Misuse.Place("Workflows." + method + " is called by the function of a map, which may only call"
+                    + " one step. Call it before or after the map, or start a child run for each item");
         }
         return execution;
     }
@@ -373,10 +402,7 @@ public final class Engines {
     }
 
     private static void checkMessage(String method, Object payload, String id) {
-        if (inBody()) {
-            throw new RefusedCallException("Workflows." + method
-                    + " is called by the body of a workflow, so each replay would repeat it. Call it in a step");
-        }
+        BodyRefusals.check("Workflows." + method);
         Misuses.checkMessage(payload, id);
     }
 
@@ -387,6 +413,7 @@ public final class Engines {
 
     /** Implements {@link Workflows#runs}. */
     public static RunSelection runs() {
+        BodyRefusals.check("Workflows.runs");
         List<Engine> engines = List.copyOf(visibleEngines().values());
         if (engines.isEmpty()) {
             throw new IllegalStateException("No workflow is served, so no store is open. Call Workflows.serve first");
@@ -401,6 +428,7 @@ public final class Engines {
 
     /** Implements {@link Workflows#find}. */
     public static Optional<WorkflowRun> find(String name, Object key) {
+        BodyRefusals.check("Workflows.find");
         ServedWorkflow served = newestVersion(name);
         return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key)))
                 .map(run -> new RunHandle(served, run, null));

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@code put} stores the row. It either names this {@code session} as the owner, or queues the run unless that
- *       is blocked. A changed row may leave its old entry behind, which is then stale.
+ *       is blocked. A changed row may leave an old entry behind that is due, and is then stale.
  *   <li>A claim removes due entries, and {@code tryClaim} decides by the current row. If all were stale, it takes
  *       more.
  *   <li>The owner's writes pass {@code requireOwned}, and {@link #release} queues the run again.
@@ -250,9 +250,25 @@ public final class FolderRunStore implements RunStore {
         return queue(ENDED_QUEUE);
     }
 
+    private NavigableSet<StoredRun> queueOf(StoredRun run) {
+        return queue(run.isActive() ? run.workflow() : ENDED_QUEUE);
+    }
+
     private void enqueue(StoredRun run) {
         if (run.state() != RunState.BLOCKED) {
-            queue(run.isActive() ? run.workflow() : ENDED_QUEUE).add(run);
+            queueOf(run).add(run);
+        }
+    }
+
+    /** Drops the entry of a row that is being changed or deleted. A claim or purge would drop it only once it is due. */
+    private void dequeueAfterCommit(@Nullable StoredRun old) {
+        if (old != null && old.due() > now()) {
+            CallingThread.afterTransaction(() -> {
+                StoredRun current = find(old.name(), old.key());
+                if (current == null || BY_DUE.compare(current, old) != 0) { // A rollback keeps the entry.
+                    queueOf(old).remove(old);
+                }
+            });
         }
     }
 
@@ -263,6 +279,7 @@ public final class FolderRunStore implements RunStore {
 
     /** Stores a row: as owned by this session, or else without an owner and queued. */
     StoredRun put(RunShard shard, StoredRun run, boolean owned) {
+        dequeueAfterCommit(shard.get(mapKey(run)));
         shard.put(mapKey(run), run, owned ? session : null);
         if (!owned) {
             enqueue(run);
@@ -273,57 +290,28 @@ public final class FolderRunStore implements RunStore {
         return run;
     }
 
-    /**
-     * Makes a waiting run due, and removes its former queue entry. That entry would otherwise stay in the queue until
-     * the timeout, which may be very long.
-     */
+    /** Makes a waiting run due. */
     void wake(RunShard shard, StoredRun run) {
-        put(
-                shard,
-                changed(run, run.state(), Math.min(run.due(), now()), run.epoch(), run.claims(), run.reason()),
-                /* owned= */ false);
-        CallingThread.afterTransaction(() -> {
-            StoredRun current = find(run.name(), run.key());
-            if (current == null || BY_DUE.compare(current, run) != 0) { // Keep the entry if the change was rolled back.
-                queue(run.workflow()).remove(run);
+        put(shard, run.withDue(Math.min(run.due(), now())), /* owned= */ false);
+    }
+
+    @Override
+    public void bringForward(long dueBy, long millis) {
+        long now = now();
+        forEachRun(listed -> {
+            if (!listed.state().hasEnded() && listed.due() > now && listed.due() <= dueBy) {
+                StoredRun moved = listed.withDue(Math.min(now, listed.due() - millis));
+                change(
+                        shard(listed.key()),
+                        shard -> listed.equals(reread(shard, listed))
+                                ? put(shard, moved, isOwned(shard, listed))
+                                : listed);
             }
         });
     }
 
     boolean isOwned(RunShard shard, StoredRun run) {
         return shard.isOwned(run, session);
-    }
-
-    private static StoredRun changed(StoredRun run, RunState state, long due, long epoch, int claims, String reason) {
-        return new StoredRun(
-                run.name(),
-                run.key(),
-                run.id(),
-                run.version(),
-                state,
-                run.created(),
-                due,
-                run.keep(),
-                epoch,
-                claims,
-                run.cancelled(),
-                reason);
-    }
-
-    private static StoredRun cancelled(StoredRun run, long due) {
-        return new StoredRun(
-                run.name(),
-                run.key(),
-                run.id(),
-                run.version(),
-                run.state(),
-                run.created(),
-                due,
-                run.keep(),
-                run.epoch(),
-                run.claims(),
-                /* cancelled= */ true,
-                run.reason());
     }
 
     /** Rereads a run; null if it was deleted or archived, or another run has taken its key. */
@@ -415,20 +403,31 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public boolean record(StoredRun run, StoredRecord record, RunState state, String reason) {
+        return change(shard(run.key()), shard -> append(shard, requireOwned(shard, run), record, state, reason));
+    }
+
+    @Override
+    public Insertion recordIfFree(StoredRun run, StoredRecord record, String reason) {
         return change(shard(run.key()), shard -> {
             StoredRun current = requireOwned(shard, run);
-            shard.append(run.id(), RunShard.Entry.of(record));
-            // A record is progress, so it resets the count of claims. The row is rewritten only if it changes.
-            if (current.state() != state
-                    || current.claims() != 0
-                    || !current.reason().equals(reason)) {
-                put(
-                        shard,
-                        changed(current, state, current.due(), current.epoch(), /* claims= */ 0, reason),
-                        /* owned= */ true);
-            }
-            return current.cancelled();
+            return Objects.requireNonNull(shard.last(run)).index() >= record.index()
+                    ? Insertion.INDEX_TAKEN
+                    : Insertion.into(append(shard, current, record, RunState.RUNNING, reason));
         });
+    }
+
+    private boolean append(RunShard shard, StoredRun current, StoredRecord record, RunState state, String reason) {
+        shard.append(current.id(), RunShard.Entry.of(record));
+        // A record is progress, so it resets the count of claims. The row is rewritten only if it changes.
+        if (current.state() != state
+                || current.claims() != 0
+                || !current.reason().equals(reason)) {
+            put(
+                    shard,
+                    current.changed(state, current.due(), current.epoch(), /* claims= */ 0, reason),
+                    /* owned= */ true);
+        }
+        return current.cancelled();
     }
 
     @Override
@@ -444,7 +443,7 @@ public final class FolderRunStore implements RunStore {
                     && (current.cancelled() || shard.hasUnreceived(mapKey(run), run.id(), reason));
             long next = wakes ? now() : due;
             return put(
-                    shard, changed(current, state, next, current.epoch(), /* claims= */ 0, reason), /* owned= */ false);
+                    shard, current.changed(state, next, current.epoch(), /* claims= */ 0, reason), /* owned= */ false);
         });
     }
 
@@ -542,7 +541,7 @@ public final class FolderRunStore implements RunStore {
         String patchMark = patchMarks.getOrDefault(run.workflow(), "");
         String reason = patchMark + run.reason();
         return Optional.of(put(
-                shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, reason), /* owned= */ true));
+                shard, run.changed(state, run.due(), run.epoch() + 1, run.claims() + 1, reason), /* owned= */ true));
     }
 
     @Override
@@ -646,7 +645,7 @@ public final class FolderRunStore implements RunStore {
                 return false;
             }
             long due = run.state() == RunState.WAITING ? now() : run.due();
-            put(shard, cancelled(run, due), shard.isOwned(run, session));
+            put(shard, run.cancelledAt(due), shard.isOwned(run, session));
             return true;
         });
     }
@@ -660,7 +659,7 @@ public final class FolderRunStore implements RunStore {
                 return false;
             }
             shard.truncate(run.id(), records);
-            put(shard, changed(run, state, due, run.epoch() + 1, /* claims= */ 0, reason), /* owned= */ false);
+            put(shard, run.changed(state, due, run.epoch() + 1, /* claims= */ 0, reason), /* owned= */ false);
             return true;
         });
     }
@@ -692,11 +691,12 @@ public final class FolderRunStore implements RunStore {
     }
 
     /** Removes a run if it has ended and is due no later than {@code dueBy}. Returns whether it did. */
-    private static boolean remove(RunShard shard, StoredRun expected, long dueBy) {
+    private boolean remove(RunShard shard, StoredRun expected, long dueBy) {
         StoredRun run = reread(shard, expected);
         if (run == null || !run.state().hasEnded() || run.due() > dueBy) {
             return false;
         }
+        dequeueAfterCommit(run);
         shard.remove(mapKey(run), run.id());
         return true;
     }
@@ -748,7 +748,7 @@ public final class FolderRunStore implements RunStore {
     }
 
     /** Returns how many runs it has removed, and adds their unread messages to a list. */
-    private static int removeExpired(RunShard shard, List<StoredRun> runs, List<Message> lost) {
+    private int removeExpired(RunShard shard, List<StoredRun> runs, List<Message> lost) {
         int removed = 0;
         for (StoredRun each : runs) {
             List<Message> unread = shard.unread(mapKey(each), each.id());

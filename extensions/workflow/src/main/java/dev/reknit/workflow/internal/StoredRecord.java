@@ -70,7 +70,11 @@ public record StoredRecord(
         /** A step is about to make a call that must not be repeated. The step's next record ends the doubt. */
         BEGIN,
         /** The body has replied to a message. The payload has the id of that message, and the value. */
-        REPLY
+        REPLY,
+        /** A map has begun. The attempt is its number of items, which have the positions just below its own. */
+        MAP,
+        /** Some records of the items of a map, and its progress. */
+        ITEMS
     }
 
     /**

@@ -68,6 +68,20 @@ public record StoredRun(
         return name + "#" + version;
     }
 
+    StoredRun changed(RunState newState, long newDue, long newEpoch, int newClaims, String newReason) {
+        return new StoredRun(
+                name, key, id, version, newState, created, newDue, keep, newEpoch, newClaims, cancelled, newReason);
+    }
+
+    StoredRun withDue(long newDue) {
+        return changed(state, newDue, epoch, claims, reason);
+    }
+
+    StoredRun cancelledAt(long newDue) {
+        return new StoredRun(
+                name, key, id, version, state, created, newDue, keep, epoch, claims, /* cancelled= */ true, reason);
+    }
+
     public StoredRun withVersion(int other) {
         return new StoredRun(name, key, id, other, state, created, due, keep, epoch, claims, cancelled, reason);
     }

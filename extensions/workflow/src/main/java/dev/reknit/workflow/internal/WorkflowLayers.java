@@ -8,13 +8,10 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.WorkflowPolicies;
-import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.execution.Execution;
-import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.execution.RunTrace;
 import dev.reknit.workflow.internal.execution.StepCall;
-import dev.reknit.workflow.internal.values.Failures;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -76,7 +73,9 @@ public final class WorkflowLayers implements WorkflowPolicies {
      */
     private static final class Outer implements Layer {
         private final Run run;
-        private boolean runsBody;
+
+        /** Whether this is the engine's own call of a workflow, which is counted when its run ends. */
+        private boolean isEntry;
 
         Outer(Run run) {
             this.run = run;
@@ -89,17 +88,19 @@ public final class WorkflowLayers implements WorkflowPolicies {
             // A call in the lambda of startChild or continueWith is deferred: Engines.call only captures it.
             boolean isDeferred = execution != null && execution.defersCalls() && operation.isWorkflow();
             // takeEntry is true once, for the engine's own call of the workflow method.
-            if (execution != null && !isDeferred && (execution.takeEntry() || operation.isStep())) {
+            isEntry = execution != null && !isDeferred && execution.takeEntry(run);
+            if (execution != null && !isDeferred && (isEntry || operation.isStep())) {
+                run.omitCount();
                 if (operation.isStep()) {
                     beginStep(execution, operation);
                 } else {
-                    runsBody = true;
                     run.omitSpans();
                 }
             } else if (operation.isWorkflow()) {
                 if (isDeferred || RunTrace.isOn(operation, run.environment())) {
                     run.omitSpans();
                 }
+                run.omitCount();
                 run.answer(Engines.call(operation, run.self(), run.arguments()));
             }
             return null;
@@ -109,8 +110,7 @@ public final class WorkflowLayers implements WorkflowPolicies {
             // The spans of an ordinary call suit only a step that executes, and has none in the trace of its run.
             boolean needsSpans = false;
             try {
-                boolean isIdempotent = run.classification().isDeclaredIdempotent();
-                StepCall step = new StepCall(execution, operation, run.self(), run.arguments(), isIdempotent);
+                StepCall step = new StepCall(execution, operation, run);
                 if (step.begin()) { // The history has no outcome, so the step executes.
                     run.durableAttempts(step);
                     needsSpans = !step.isTraced();
@@ -129,14 +129,13 @@ public final class WorkflowLayers implements WorkflowPolicies {
             if (run.durableAttempts() instanceof StepCall step) {
                 try {
                     step.finish(run.value(), run.failure());
+                    if (!isEntry) {
+                        run.countAs(/* returned= */ run.failure() == null);
+                    }
                     run.succeed(step.deliver());
                 } catch (Throwable failure) {
                     run.fail(failure);
                 }
-            } else if (runsBody && run.failure() instanceof Halt halt && halt.state == RunState.WAITING) {
-                // A wait must not count as a failed call. The execution knows that it has halted, and ignores the
-                // result.
-                run.succeed(Failures.zero(run.method().method().getReturnType()));
             }
             return PASS;
         }

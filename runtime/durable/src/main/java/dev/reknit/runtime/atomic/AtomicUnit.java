@@ -3,6 +3,7 @@ package dev.reknit.runtime.atomic;
 import dev.reknit.CheckpointDeadlockException;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.metrics.AtomicMeters;
@@ -48,7 +49,7 @@ public final class AtomicUnit extends HeldLocks {
     private static final UUID NO_ID = new UUID(0, 0);
 
     private final Site site;
-    private final AtomicMeters meters;
+    private AtomicMeters meters;
 
     /** A class of a shared store whose keys a call has listed; null for none. The unit must then change nothing. */
     public @Nullable String sharedListing;
@@ -116,6 +117,8 @@ public final class AtomicUnit extends HeldLocks {
 
     /** The name that {@link #nameAfter} has set; null to use that of {@link #site}. */
     private @Nullable String name;
+
+    private @Nullable Site step;
 
     /**
      * Creates a unit without participants.
@@ -616,8 +619,20 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     @Internal
-    public void nameAfter(String method) {
-        name = method;
+    public void nameAfter(Site step, String label) {
+        name = label;
+        this.step = step;
+        meters = AtomicCalls.of(Environment.current(), step).meters();
+    }
+
+    @Override
+    protected Site shownAs(Site method) {
+        return step != null && method.equals(site) ? step : method;
+    }
+
+    /** Returns the meters that count this unit. */
+    public AtomicMeters meters() {
+        return meters;
     }
 
     /** Describes the unit for messages. */

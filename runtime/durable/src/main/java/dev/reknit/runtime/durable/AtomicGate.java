@@ -87,7 +87,7 @@ public final class AtomicGate {
      *     dev.reknit.runtime.state.HeldLocks)}; the body must not run
      */
     public AtomicCall open(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        WorkflowBody.refuse(gate); // Throws only in the body of a workflow.
+        WorkflowBody.beforeDurableCall(gate);
         AtomicUnit enclosing = AtomicUnit.current();
         if (enclosing == null) {
             // Begins a unit only if the thread is in a database transaction.
@@ -256,7 +256,7 @@ public final class AtomicGate {
             if (meters != null) { // The outermost call rolls back the whole unit.
                 try {
                     unit.takeBack();
-                    meters.rolledBack();
+                    unit.meters().rolledBack();
                 } finally {
                     scope.failed(failure);
                 }
@@ -329,7 +329,7 @@ public final class AtomicGate {
                 throw failure;
             }
             try {
-                OuterTransactionScope.end(unit, meters, commit);
+                OuterTransactionScope.end(unit, unit.meters(), commit);
             } catch (RolledBackException byTheApplication) {
                 return; // The application has chosen the rollback, so the call returns normally.
             }
@@ -337,7 +337,7 @@ public final class AtomicGate {
                 method.knowsItsPools = true;
             }
             if (sampleWeight > 0) {
-                meters.took(Environment.current().clock().nanoTime() - began, sampleWeight);
+                unit.meters().took(Environment.current().clock().nanoTime() - began, sampleWeight);
             }
         }
     }

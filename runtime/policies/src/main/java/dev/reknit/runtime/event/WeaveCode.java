@@ -30,7 +30,6 @@ public enum WeaveCode implements Condition {
     STATE_MODULE_UNWOVEN("module of the state is not woven"),
     STATE_BY_PACKAGE("class is woven as state because of its package"),
     STATE_MAY_BE_UNSAVEABLE("state may hold a value that cannot be saved"),
-    WORKFLOW_CALL_REJECTED("body of a workflow makes a call that blocks its run"),
     STATE_LIBRARY_FIELD("field of a library cannot be rolled back or saved"),
     STATE_EMPTY("journaled class has no state"),
     STATE_BEHIND_SUPERTYPE("implementation of a declared type is not recovered exactly"),

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Metrics {
+    /** The package of the workflow engine. Its classes are woven too, but their meters mean nothing to users. */
+    private static final String WORKFLOW_ENGINE = "dev.reknit.workflow.internal.";
+
     // Policies record into the instruments of a MeterSet, which show() registers. A Meter is what exporters see: it
     // combines the instruments that have the same id. Meters are created lazily by the collect methods, at a reading
     // or, while there are subscribers, as soon as a set changes.
@@ -152,7 +155,7 @@ public final class Metrics {
      * @hidden Internal; not part of the API.
      */
     public synchronized void show(MeterSet set) {
-        if (set.markShown()) {
+        if (!set.subject().startsWith(WORKFLOW_ENGINE) && set.markShown()) {
             boolean someAreGone = false;
             for (int i = sets.size() - 1; i >= 0; i--) {
                 if (sets.get(i).refersTo(null)) {

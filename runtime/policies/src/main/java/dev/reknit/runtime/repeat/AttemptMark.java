@@ -104,6 +104,11 @@ public sealed class AttemptMark {
         return new Observed(observer).reset(current()).share().bind();
     }
 
+    /** Returns the innermost observer of this thread; null if there is none. */
+    public static @Nullable Consumer<Method> currentObserver() {
+        return MarkStack.ofThread().top().observer();
+    }
+
     /** A class of its own, so that the marks of each retry stay small. */
     private static final class Observed extends AttemptMark {
         /** Weak, because the spare marks of a thread keep their parents. */

@@ -157,6 +157,11 @@ public abstract class HeldLocks {
      */
     protected void joinedCallChanged() {}
 
+    /** Returns the method that events name for a call in this transaction. */
+    protected Site shownAs(Site method) {
+        return method;
+    }
+
     /** Returns whether the running code has opted out of the database transaction that ends this one. */
     protected boolean isSuspended() {
         return false;

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.state.copy.GraphSnapshot;
 import dev.reknit.runtime.state.copy.RestoreFailure;
 import dev.reknit.runtime.state.reserve.HeapReserve;
@@ -473,8 +474,9 @@ public final class LogScope extends CopyingScope {
         CommitListener listener = listener();
         if (environment.wants(Event.StateRestored.class)
                 && (!failures.isEmpty() || listener == null || listener.reportsRollback())) {
+            Site site = log.transaction() instanceof HeldLocks unit ? unit.shownAs(plan.site()) : plan.site();
             environment.publish(
-                    new Event.StateRestored(plan.site(), restored, failure, RestoreFailure.paths(failures)), failure);
+                    new Event.StateRestored(site, restored, failure, RestoreFailure.paths(failures)), failure);
         }
     }
 

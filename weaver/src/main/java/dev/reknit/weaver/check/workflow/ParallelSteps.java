@@ -16,6 +16,9 @@ record ParallelSteps(AnnotationUse annotationUse, WorkflowCalls calls) {
     void check(List<Access> body, Problems problems) {
         for (Handoff handoff :
                 calls.handoffsIn(body, each -> possibleSteps(each).findAny().isPresent())) {
+            if (WorkflowCalls.isMap(handoff.receiver())) {
+                continue; // The engine records the steps on the threads of a map.
+            }
             handoff.bodies().stream()
                     .flatMap(this::possibleSteps)
                     .distinct()
@@ -35,7 +38,7 @@ record ParallelSteps(AnnotationUse annotationUse, WorkflowCalls calls) {
 
     private void report(AnnotationUse callee, Handoff handoff, Problems problems) {
         String call = callee.guarded().name() + " on another thread by " + handoff.destination();
-        String remedy = "call it on the body's thread, or move the parallel work into one step" + handoff.remedy();
+        String remedy = "use Workflows.map, or call it on the body's thread" + handoff.remedy();
         if (RecordedMethods.isStep(callee)) {
             problems.error(annotationUse, "may call the step " + call + ", where it is not recorded; " + remedy);
         } else {

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.workflow;
 
+import dev.reknit.Idempotent;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.DeferredWork;
@@ -7,9 +8,11 @@ import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.state.StateWalk;
+import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.WorkflowMethods;
 import java.util.Comparator;
+import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Type;
 
 /** Checks {@link dev.reknit.Step}. */
@@ -19,6 +22,7 @@ public final class StepCheck implements Check {
     public void check(AnnotationUse annotationUse, Problems problems) {
         MethodModel method = annotationUse.guarded();
         checkResult(annotationUse, problems);
+        checkDurableCalls(annotationUse, problems);
         String undo = annotationUse.annotation().text("undo");
         RecordedMethods recorded = new RecordedMethods(annotationUse.type(), annotationUse.index());
         if (undo.isEmpty() || recorded.inheritsUndo(method, undo)) {
@@ -44,6 +48,33 @@ public final class StepCheck implements Check {
                     "is also undone after it has failed, because a timeout may hide a success, and " + undo
                             + " cannot tell; give " + undo + " a last parameter " + parameter);
         }
+    }
+
+    /** Rejects a plain step or undo method that reaches a journaled or atomic method, which a crash would repeat. */
+    private static void checkDurableCalls(AnnotationUse step, Problems problems) {
+        Declarations declarations = new Declarations(step.type(), step.index());
+        if (step.type().isWoven()
+                || isAtomic(step)
+                || declarations
+                        .find(step.guarded(), Type.getDescriptor(Idempotent.class))
+                        .isPresent()) {
+            return;
+        }
+        WorkflowCalls calls = new WorkflowCalls(step);
+        Predicate<AnnotationUse> isPlainCall = each -> !RecordedMethods.isWorkflow(each.guarded());
+        calls.reachDirectly(calls.of(step), isPlainCall.and(calls::isOfApplication)).stream()
+                .flatMap(each -> calls.target(each.use).stream())
+                .filter(isPlainCall.and(StepCheck::isAtomic))
+                .findFirst()
+                .ifPresent(each -> problems.error(
+                        step,
+                        "calls " + each.guarded().name() + ", whose changes a crash would repeat; annotate "
+                                + step.guarded().name() + " with @Atomic, so that they commit with its record, or with"
+                                + " @Idempotent if a repetition is harmless"));
+    }
+
+    private static boolean isAtomic(AnnotationUse method) {
+        return new RecordedMethods(method.type(), method.index()).isAtomic(method.guarded());
     }
 
     /** The {@code Optional} of a step without a result is always empty. */

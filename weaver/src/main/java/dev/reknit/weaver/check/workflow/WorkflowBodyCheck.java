@@ -3,6 +3,7 @@ package dev.reknit.weaver.check.workflow;
 import dev.reknit.Backoff;
 import dev.reknit.Retry;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.journal.commands.BodyCalls;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.ExternalResources;
 import dev.reknit.weaver.check.MemberAccesses.Access;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +34,11 @@ final class WorkflowBodyCheck {
 
     private static final Set<String> WAITS = Set.of("sleep", "receive", "awaitFirst");
     private static final String CHILD_RUN = "dev/reknit/workflow/ChildRun";
-    /** The methods of {@code Workflows} that a workflow body must not call. */
-    private static final Set<String> REJECTED = Set.of("start", "send", "sendOrStart", "stepKey");
+    private static final String API = "dev/reknit/workflow/";
+    private static final Set<String> API_TYPES =
+            Set.of(WorkflowCalls.WORKFLOWS, API + "WorkflowRun", API + "RunSelection");
+
+    private static final Set<String> OF_OBJECT = Set.of("equals", "hashCode", "toString", "getClass");
 
     /** The names of the methods that modify one of the JDK's collections, builders or atomics. */
     private static final Pattern MUTATORS =
@@ -56,10 +61,12 @@ final class WorkflowBodyCheck {
     void check() {
         new ParallelSteps(annotationUse, calls).check(body, problems);
         new DeferredLambdas(annotationUse, calls).check(body, problems);
+        new ServiceArguments(annotationUse, calls, body).check(problems);
         checkWaits();
         checkHandlers();
         checkFields();
         checkFailOn();
+        checkApiCalls();
         checkCalls();
     }
 
@@ -210,16 +217,39 @@ final class WorkflowBodyCheck {
                                 + " exceptions there, or write failOn = {} if only a cancellation undoes it"));
     }
 
+    /** Rejects the calls of the API that are not recorded in a body, and those in a map that need the body's thread. */
+    private void checkApiCalls() {
+        List<Access> own = calls.reachDirectly(calls.of(annotationUse), calls::isFollowed);
+        apiCalls(own)
+                .filter(BodyCalls::isRefused)
+                .forEach(each -> problems.error(
+                        annotationUse,
+                        "calls " + each + " in its body, which each replay would repeat; " + BodyCalls.remedy(each)));
+        List<Access> inMaps = own.stream()
+                .filter(each -> WorkflowCalls.isMap(each.use))
+                .flatMap(WorkflowCalls::lambdasOf)
+                .flatMap(each -> calls.target(each.use).filter(calls::isFollowed).stream())
+                .flatMap(each -> calls.of(each).stream())
+                .toList();
+        apiCalls(calls.reachDirectly(inMaps, calls::isFollowed))
+                .filter(each -> BodyCalls.all().get(each) == BodyCalls.Rule.RECORDED)
+                .forEach(each -> problems.error(
+                        annotationUse,
+                        "calls " + each + " in the function of a map, which may only call one step; call it before or"
+                                + " after the map, or start a child run for each item"));
+    }
+
+    private static Stream<String> apiCalls(List<Access> accesses) {
+        return accesses.stream()
+                .map(each -> each.use)
+                .filter(each -> API_TYPES.contains(each.owner()) && !OF_OBJECT.contains(each.name()))
+                .map(each -> each.owner().substring(API.length()) + "." + each.name())
+                .distinct();
+    }
+
     /** Warns of calls that belong in a step. */
     private void checkCalls() {
         for (Access each : body) {
-            if (each.use.owner().equals(WorkflowCalls.WORKFLOWS) && REJECTED.contains(each.use.name())) {
-                problems.warning(
-                        WeaveCode.WORKFLOW_CALL_REJECTED,
-                        annotationUse,
-                        "calls Workflows." + each.use.name()
-                                + " in its body, which blocks the run; move that into a step");
-            }
             // ExternalResources.place names the external resource that a JDK call uses, and is empty if there is none.
             if (!each.use.isField()
                     && !ExternalResources.place(each.use.owner(), each.use.name())

@@ -3,6 +3,7 @@ package dev.reknit.weaver.check.workflow;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Handoffs;
 import dev.reknit.weaver.check.Handoffs.Handoff;
+import dev.reknit.weaver.check.InPlaceCalls;
 import dev.reknit.weaver.check.MemberAccesses;
 import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.model.Application;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -61,14 +63,65 @@ final class WorkflowCalls {
 
     /** Returns the functions that the workflow hands off, given the accesses of its body. */
     List<Handoff> handoffsIn(List<Access> body, Predicate<Use> matters) {
-        List<Use> methods = Stream.concat(Stream.of(workflow), body.stream().flatMap(this::entered))
+        return handoffs.in(methodsOf(body), matters, /* needsOnlyMarks= */ false);
+    }
+
+    /** Returns the workflow and the methods that its body enters. */
+    List<Use> methodsOf(List<Access> body) {
+        return Stream.concat(Stream.of(workflow), body.stream().flatMap(this::entered))
                 .map(each -> new Use(
                         /* isField= */ false,
                         each.type().name(),
                         each.guarded().name(),
                         each.guarded().descriptor()))
+                .distinct()
                 .toList();
-        return handoffs.in(methods, matters, /* needsOnlyMarks= */ false);
+    }
+
+    Handoffs handoffs() {
+        return handoffs;
+    }
+
+    static boolean isMap(Use call) {
+        return call.owner().equals(WORKFLOWS)
+                && (call.name().equals("map") || call.name().equals("forEach"));
+    }
+
+    /**
+     * Returns the given accesses, and those that are known to run as a part of them: in the called methods, and in the
+     * lambdas that go directly to a map or to a call that runs them in place. Any other function may run elsewhere.
+     */
+    List<Access> reachDirectly(List<Access> first, Predicate<AnnotationUse> isEntered) {
+        List<Access> all = new ArrayList<>();
+        Set<Access> seen = new HashSet<>();
+        Consumer<Access> add = each -> {
+            if (seen.add(each)) {
+                all.add(each);
+            }
+        };
+        first.stream().filter(each -> !each.isLambda()).forEach(add);
+        for (int i = 0; i < Math.min(all.size(), MAX_ACCESSES); i++) {
+            Access call = all.get(i);
+            target(call.use).filter(isEntered).stream()
+                    .flatMap(each -> of(each).stream())
+                    .filter(each -> !each.isLambda())
+                    .forEach(add);
+            lambdasOf(call)
+                    .filter(_ -> isMap(call.use) || runsInPlace(call.use))
+                    .forEach(add);
+        }
+        return all;
+    }
+
+    static Stream<Access> lambdasOf(Access call) {
+        return call.operands.stream()
+                .flatMap(each ->
+                        each instanceof Access lambda && lambda.isLambda() ? Stream.of(lambda) : Stream.empty());
+    }
+
+    private boolean runsInPlace(Use call) {
+        InPlaceCalls.Kind kind = InPlaceCalls.kindOf(call, workflow.index());
+        return kind == InPlaceCalls.Kind.RUNS || kind == InPlaceCalls.Kind.WRAPS;
     }
 
     /** Returns the accesses in a method's own code, without following its calls. */

@@ -209,25 +209,22 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect(
-                "error: @Workflow: may call the step pay on another thread by List.parallelStream, where it is not"
-                        + " recorded; call it on the body's thread, or move the parallel work into one step, or call sequential() on the stream")
+        @Expect("error: @Workflow: may call the step pay on another thread by List.parallelStream, where it is not"
+                + " recorded; use Workflows.map, or call it on the body's thread, or call sequential() on the stream")
         void parallel() throws Exception {
             amounts.parallelStream().forEach(this::pay);
         }
 
         @Workflow
-        @Expect(
-                "error: @Workflow: may call the step pay on another thread by Stream.parallel, where it is not"
-                        + " recorded; call it on the body's thread, or move the parallel work into one step, or call sequential() on the stream")
+        @Expect("error: @Workflow: may call the step pay on another thread by Stream.parallel, where it is not"
+                + " recorded; use Workflows.map, or call it on the body's thread, or call sequential() on the stream")
         void parallelAfterwards() throws Exception {
             amounts.stream().map(this::pay).parallel().toList();
         }
 
         @Workflow
-        @Expect(
-                "error: @Workflow: may call the step pay on another thread by List.parallelStream, where it is not"
-                        + " recorded; call it on the body's thread, or move the parallel work into one step, or call sequential() on the stream")
+        @Expect("error: @Workflow: may call the step pay on another thread by List.parallelStream, where it is not"
+                + " recorded; use Workflows.map, or call it on the body's thread, or call sequential() on the stream")
         void streamOfAHelper() throws Exception {
             all().forEach(this::pay);
         }
@@ -235,7 +232,7 @@ final class WorkflowCases {
         @Workflow
         @Expect(
                 "error: @Workflow: may call the step pay on another thread by ScheduledExecutorService.submit, where it is not"
-                        + " recorded; call it on the body's thread, or move the parallel work into one step")
+                        + " recorded; use Workflows.map, or call it on the body's thread")
         void executor() throws Exception {
             executor.submit(() -> pay(1));
         }
@@ -243,14 +240,14 @@ final class WorkflowCases {
         @Workflow
         @Expect(
                 "error: @Workflow: may call the step pay on another thread by ScheduledExecutorService.schedule, where it is not"
-                        + " recorded; call it on the body's thread, or move the parallel work into one step")
+                        + " recorded; use Workflows.map, or call it on the body's thread")
         void scheduled() throws Exception {
             executor.schedule(() -> pay(1), 1, TimeUnit.SECONDS);
         }
 
         @Workflow
         @Expect("error: @Workflow: may call the step pay on another thread by the result of a lambda, where it is not"
-                + " recorded; call it on the body's thread, or move the parallel work into one step")
+                + " recorded; use Workflows.map, or call it on the body's thread")
         void listOfTasks() throws Exception {
             executor.invokeAll(amounts.stream()
                     .<Callable<Integer>>map(each -> () -> pay(each))
@@ -259,7 +256,7 @@ final class WorkflowCases {
 
         @Workflow
         @Expect("error: @Workflow: may call the step pay on another thread by ForkJoinPool.execute, where it is not"
-                + " recorded; call it on the body's thread, or move the parallel work into one step")
+                + " recorded; use Workflows.map, or call it on the body's thread")
         void anonymous() throws Exception {
             ForkJoinPool.commonPool().execute(new Runnable() {
                 @Override
@@ -272,7 +269,7 @@ final class WorkflowCases {
         @Workflow
         @Expect(
                 "error: @Workflow: may call the step pay on another thread by CompletableFuture.supplyAsync, where it is not"
-                        + " recorded; call it on the body's thread, or move the parallel work into one step")
+                        + " recorded; use Workflows.map, or call it on the body's thread")
         void supplied() throws Exception {
             CompletableFuture.supplyAsync(() -> pay(1));
         }
@@ -280,36 +277,36 @@ final class WorkflowCases {
         @Workflow
         @Expect(
                 "error: @Workflow: may call the step pay on another thread by CompletableFuture.thenApplyAsync, where it is not"
-                        + " recorded; call it on the body's thread, or move the parallel work into one step")
+                        + " recorded; use Workflows.map, or call it on the body's thread")
         void chained() throws Exception {
             CompletableFuture.completedFuture(1).thenApplyAsync(this::pay);
         }
 
         @Workflow
         @Expect("error: @Workflow: may call the step pay on another thread by new Thread, where it is not"
-                + " recorded; call it on the body's thread, or move the parallel work into one step")
+                + " recorded; use Workflows.map, or call it on the body's thread")
         void thread() throws Exception {
             new Thread(() -> pay(1)).start();
         }
 
         @Workflow
         @Expect("error: @Workflow: may call the step pay on another thread by Worker.start, where it is not"
-                + " recorded; call it on the body's thread, or move the parallel work into one step")
+                + " recorded; use Workflows.map, or call it on the body's thread")
         void subclassOfThread() throws Exception {
             new Worker().start();
         }
 
         @Workflow
         @Expect(
-                "warning: @Workflow: may call charge on another thread by ScheduledExecutorService.execute; if a step implements it, call it on"
-                        + " the body's thread, or move the parallel work into one step")
+                "warning: @Workflow: may call charge on another thread by ScheduledExecutorService.execute; if a step implements it, use"
+                        + " Workflows.map, or call it on the body's thread")
         void unknownImplementation() {
             executor.execute(bank::charge);
         }
 
         @Workflow
         @Expect("error: @Workflow: may call the step pay on another thread by Gatherers.mapConcurrent, where it is not"
-                + " recorded; call it on the body's thread, or move the parallel work into one step")
+                + " recorded; use Workflows.map, or call it on the body's thread")
         void gathered() {
             amounts.stream().gather(Gatherers.mapConcurrent(4, this::pay)).toList();
         }

@@ -17,6 +17,7 @@ import dev.reknit.workflow.internal.execution.StepRepeats;
 import dev.reknit.workflow.internal.execution.TestSupport;
 import dev.reknit.workflow.internal.history.RetainedChildren;
 import dev.reknit.workflow.internal.operator.Monitoring;
+import dev.reknit.workflow.internal.operator.RunDurations;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.store.RunStore;
@@ -78,6 +79,7 @@ public final class Engine implements RunOwner {
     private final String name;
     private final TestSupport tests;
     private final Upkeep upkeep;
+    private final RunDurations durations;
     final QueueDispatcher queues;
 
     /** A permit makes the poller work at once. {@link #upkeepWakeups} does the same for the upkeep thread. */
@@ -141,6 +143,7 @@ public final class Engine implements RunOwner {
         this.environment = environment;
         this.settings = settings;
         queues = new QueueDispatcher(this);
+        durations = new RunDurations(name, environment);
         upkeep = new Upkeep(this, new Monitoring(name, store, environment), upkeepWakeups::release);
         simulation = environment.clock().simulation().orElse(null);
         tests = support.apply(this);
@@ -564,6 +567,11 @@ public final class Engine implements RunOwner {
     @Override
     public StepRepeats stepRepeats() {
         return stepRepeats;
+    }
+
+    @Override
+    public RunDurations durations() {
+        return durations;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.reknit.workflow.RunProgress.Activity;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.MapRecords;
 import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.history.WaitRecords;
@@ -51,7 +52,8 @@ final class Progress {
         };
         if (executingStep.isPresent() || due <= store.now()) {
             Activity activity = row.owner().isEmpty() ? Activity.QUEUED : Activity.EXECUTING;
-            return new RunProgress(activity, executingStep.orElse(""), Optional.empty(), steps, unread);
+            return new RunProgress(
+                    activity, executingStep.orElse(MapRecords.progress(last)), Optional.empty(), steps, unread);
         }
         Optional<Instant> until = Optional.of(Instant.ofEpochMilli(due));
         return switch (last.kind()) {

@@ -13,7 +13,8 @@ import dev.reknit.workflow.WorkflowException;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.execution.Execution;
+import dev.reknit.workflow.internal.execution.BodyRefusals;
+import dev.reknit.workflow.internal.execution.Outcome;
 import dev.reknit.workflow.internal.execution.RunEnding;
 import dev.reknit.workflow.internal.execution.RunOwner;
 import dev.reknit.workflow.internal.execution.TestSupport;
@@ -62,9 +63,9 @@ public final class RunHandle implements WorkflowRun {
     private final StoredRun run;
 
     /** The outcome, if the call that began the run has also executed it; otherwise null. */
-    private final Execution.@Nullable Outcome known;
+    private final @Nullable Outcome known;
 
-    public RunHandle(ServedWorkflow served, StoredRun run, Execution.@Nullable Outcome known) {
+    public RunHandle(ServedWorkflow served, StoredRun run, @Nullable Outcome known) {
         this(served.engine, served, run, known);
     }
 
@@ -72,8 +73,7 @@ public final class RunHandle implements WorkflowRun {
         this(engine, engine.served.get(run.workflow()), run, null);
     }
 
-    private RunHandle(
-            Engine engine, @Nullable ServedWorkflow served, StoredRun run, Execution.@Nullable Outcome known) {
+    private RunHandle(Engine engine, @Nullable ServedWorkflow served, StoredRun run, @Nullable Outcome known) {
         this.engine = engine;
         this.served = served;
         this.run = run;
@@ -95,22 +95,26 @@ public final class RunHandle implements WorkflowRun {
 
     @Override
     public RunState state() {
+        BodyRefusals.check("WorkflowRun.state");
         return current().shownState();
     }
 
     @Override
     public String reason() {
+        BodyRefusals.check("WorkflowRun.reason");
         StoredRun current = current();
         return current.isActive() ? "" : reasonWithMessage(current);
     }
 
     @Override
     public RunProgress progress() {
+        BodyRefusals.check("WorkflowRun.progress");
         return Progress.of(engine, current());
     }
 
     @Override
     public <T> Optional<T> published(Class<T> type) {
+        BodyRefusals.check("WorkflowRun.published");
         Values values = valuesOf(type);
         StoredRun current = current();
         List<StoredRecord> history = store.history(current);
@@ -158,6 +162,7 @@ public final class RunHandle implements WorkflowRun {
 
     @Override
     public void cancel() {
+        BodyRefusals.check("WorkflowRun.cancel");
         if (store.cancel(run)) {
             StoredRun current = current();
             // A blocked run is never claimed, so make it due for its compensation.
@@ -170,18 +175,21 @@ public final class RunHandle implements WorkflowRun {
 
     @Override
     public void retry() {
+        BodyRefusals.check("WorkflowRun.retry");
         new Operations(store).apply(Action.RETRY, current());
         engine.wake(name());
     }
 
     @Override
     public void forceRetry() {
+        BodyRefusals.check("WorkflowRun.forceRetry");
         new Operations(store).retry(current(), /* force= */ true);
         engine.wake(name());
     }
 
     @Override
     public void complete(String step, @Nullable Object result) {
+        BodyRefusals.check("WorkflowRun.complete");
         complete(step, result, /* force= */ false);
     }
 
@@ -193,16 +201,19 @@ public final class RunHandle implements WorkflowRun {
 
     @Override
     public void forceComplete(String step, @Nullable Object result) {
+        BodyRefusals.check("WorkflowRun.forceComplete");
         complete(step, result, /* force= */ true);
     }
 
     @Override
     public void abandon() {
+        BodyRefusals.check("WorkflowRun.abandon");
         new Operations(store).apply(Action.ABANDON, current());
     }
 
     @Override
     public void delete() {
+        BodyRefusals.check("WorkflowRun.delete");
         new Operations(store).apply(Action.DELETE, current());
     }
 
@@ -211,12 +222,13 @@ public final class RunHandle implements WorkflowRun {
     @Override
     @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.
     public <T> Optional<T> ask(String name, Object payload, String id, Class<T> type, Duration timeout) {
+        BodyRefusals.check("WorkflowRun.ask");
         Misuses.checkMessage(payload, id);
         Misuses.checkedMessageName(name);
         Values values = valuesOf(type);
         Objects.requireNonNull(timeout, "timeout");
-        if (Execution.current() != null || UndoLog.current() != null || CallingThread.inTransaction()) {
-            throw new RefusedCallException("WorkflowRun.ask is called in the body of a workflow, a transaction or a"
+        if (UndoLog.current() != null || CallingThread.inTransaction()) {
+            throw new RefusedCallException("WorkflowRun.ask is called in a transaction or a"
                     + " checkpointed call, which cannot wait. Call it outside, or in a step that is not atomic");
         }
         ServedWorkflow receiver = engine.served.values().stream()
@@ -258,6 +270,7 @@ public final class RunHandle implements WorkflowRun {
 
     @Override
     public @Nullable Object await(Duration timeout) {
+        BodyRefusals.check("WorkflowRun.await");
         RunOwner.Wait wait = Workers.beginWait();
         try (wait) {
             return await(TimeUnit.NANOSECONDS.convert(timeout), /* executes= */ false);
@@ -280,7 +293,7 @@ public final class RunHandle implements WorkflowRun {
             awaitSimulated(simulation, timeoutNanos);
             realTimeoutNanos = 0; // The loop only has to read the outcome.
         }
-        Execution.Outcome outcome = known;
+        Outcome outcome = known;
         while (outcome == null) {
             // Watch before reading, so that an execution that ends in between still opens the latch.
             CountDownLatch executionEnded = engine.watch(run);
@@ -400,7 +413,7 @@ public final class RunHandle implements WorkflowRun {
         return engine.isClosed() || (served != null && served.isStopping());
     }
 
-    private Execution.Outcome readOutcome(StoredRun ended) {
+    private Outcome readOutcome(StoredRun ended) {
         if (ended.state() == RunState.BLOCKED || ended.state() == RunState.CANCELLED) {
             throw RunEnding.unfinished(run, ended.state(), reasonWithMessage(ended), null);
         }
@@ -419,18 +432,18 @@ public final class RunHandle implements WorkflowRun {
         Values values = version.operation.values;
         if (end.error().isEmpty()) {
             try {
-                return new Execution.Outcome(values.decode(end.payload(), 0), null);
+                return new Outcome(values.decode(end.payload(), 0), null);
             } catch (Values.Loss renamed) {
                 throw renamed.toPublic("The result of the run " + key() + " of " + name());
             }
         }
         try {
-            return new Execution.Outcome(
+            return new Outcome(
                     null, Failures.decode(end.payload(), 0, values, version.operation.method.getDeclaringClass()));
         } catch (UncheckedIOException changed) {
             // The stored exception cannot be rebuilt, so report its class name and message.
             String message = RunViews.detail(end).message();
-            return new Execution.Outcome(null, new StepFailedException(end.error(), message, changed));
+            return new Outcome(null, new StepFailedException(end.error(), message, changed));
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.reknit.workflow.RunSelection;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.internal.Misuse;
+import dev.reknit.workflow.internal.execution.BodyRefusals;
 import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.operator.WorkflowsMXBean.Action;
@@ -48,6 +49,7 @@ public record Selection(
 
     @Override
     public List<WorkflowRun> list(int limit) {
+        BodyRefusals.check("RunSelection.list");
         if (limit < 0) {
             throw Misuse.wrongArgument("The limit is " + limit + ". Pass 0 or more");
         }
@@ -63,21 +65,25 @@ public record Selection(
 
     @Override
     public long retry() {
+        BodyRefusals.check("RunSelection.retry");
         return apply(Action.RETRY);
     }
 
     @Override
     public long cancel() {
+        BodyRefusals.check("RunSelection.cancel");
         return apply(Action.CANCEL);
     }
 
     @Override
     public long abandon() {
+        BodyRefusals.check("RunSelection.abandon");
         return apply(Action.ABANDON);
     }
 
     @Override
     public long delete() {
+        BodyRefusals.check("RunSelection.delete");
         return apply(Action.DELETE);
     }
 

@@ -10,6 +10,7 @@ import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
+import dev.reknit.workflow.internal.execution.Outcome;
 import dev.reknit.workflow.internal.execution.RunTrace;
 import dev.reknit.workflow.internal.execution.WorkflowVersion;
 import dev.reknit.workflow.internal.history.QueuedStart;
@@ -256,12 +257,13 @@ public final class ServedWorkflow extends WorkflowVersion {
      * Executes an owned run. If the replay fails because an earlier release has iterated over a set or map in another
      * order, executes it again with that order. Only the first execution gets the start record of a new run.
      */
-    Execution.@Nullable Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
+    @Nullable
+    Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
         Execution first = new Execution(this, run, background);
-        return first.<Execution.@Nullable Outcome>inEitherOrder(each -> execute(each, each == first ? start : null));
+        return first.<@Nullable Outcome>inEitherOrder(each -> execute(each, each == first ? start : null));
     }
 
-    private Execution.@Nullable Outcome execute(Execution execution, @Nullable StoredRecord start) {
+    private @Nullable Outcome execute(Execution execution, @Nullable StoredRecord start) {
         executions.add(execution);
         try {
             return engine.simulation == null

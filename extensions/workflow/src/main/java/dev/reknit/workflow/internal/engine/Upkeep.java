@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 final class Upkeep {
     private static final int BATCH = 500;
     private static final long INTERVAL_MILLIS = 10_000;
+    private static final long MAX_IGNORED_SETBACK_MILLIS = 2000;
     private static final long SLOW_STEP_MILLIS = 1000;
 
     /** How long after the latest registration the application is assumed to serve all its workflows. */
@@ -70,6 +71,9 @@ final class Upkeep {
 
     /** By the id of a run that is being replaced, perhaps in a transaction that has yet to commit. */
     private final Map<UUID, RetainedChildren> ofReplaced = new ConcurrentHashMap<>();
+
+    /** The latest time of the store that a batch has seen. */
+    private long latestTime;
 
     private long nextPurge;
     private long nextIdleCount;
@@ -106,6 +110,7 @@ final class Upkeep {
 
     /** Forgets when the tasks are due, because the store's time has been put back. */
     synchronized void resetTimes() {
+        latestTime = 0;
         nextPurge = 0;
         earliestCount = 0;
         nextIdleCount = 0;
@@ -137,6 +142,7 @@ final class Upkeep {
         boolean hasMore = engine.archive() || hasWoken;
         engine.queues.dispatchPending();
         long now = store.now();
+        followClock(now);
         publishSlowSteps(now);
         boolean startupJustEnded = starting.get() && now >= startupEnd;
         // Newly served code may fix blocked runs, so they are replayed at once, whether or not they are due.
@@ -163,6 +169,18 @@ final class Upkeep {
         }
         nextPurge = now + INTERVAL_MILLIS;
         return engine.queues.sweep() || hasMore;
+    }
+
+    /** After the clock was set back, the tasks and the runs that were due at once would wait until it catches up. */
+    private void followClock(long now) {
+        if (now < latestTime - MAX_IGNORED_SETBACK_MILLIS) {
+            // The margin covers the time since the last batch, and the delay after an outage.
+            store.bringForward(latestTime + INTERVAL_MILLIS, latestTime - now);
+            startupEnd = Math.min(startupEnd, now + STARTUP_MILLIS);
+            resetTimes();
+            engine.wakeAll();
+        }
+        latestTime = Math.max(latestTime, now);
     }
 
     /** Reports an archived run that cannot be read, instead of letting it stop the further tasks. */

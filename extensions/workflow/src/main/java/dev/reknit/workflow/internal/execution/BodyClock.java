@@ -48,6 +48,11 @@ final class BodyClock {
         this.legacy = legacy;
     }
 
+    /** Returns the clock for an item of a map, which has a history of its own. */
+    BodyClock over(Replay ofItem) {
+        return new BodyClock(store, ofItem, seed, /* legacy= */ false);
+    }
+
     void enterStart(long started, boolean isFirstExecution) {
         enter(/* at= */ 0, started, /* mayHaveBeenRead= */ !isFirstExecution);
     }

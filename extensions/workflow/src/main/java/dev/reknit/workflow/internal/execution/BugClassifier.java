@@ -120,7 +120,9 @@ public final class BugClassifier {
                     ? ""
                     : ", after which the body has called " + String.join(", ", later)
                             + "; a retry does not reverse that, and must be forced";
-            throw execution.block("the step " + step.name() + hasThrown + warning, failure);
+            throw execution.block(
+                    "the step " + step.name() + hasThrown + execution.history().itemText(blockingStep) + warning,
+                    failure);
         }
         ChildFailure child = execution.childExceptions.describe(failure);
         if (child != null) {
@@ -140,6 +142,13 @@ public final class BugClassifier {
                 ? ""
                 : "; the recorded exception of " + latestOutcome.name() + " lacks " + fields
                         + ". If the handler needs that, catch the exception inside the step";
+    }
+
+    /** Takes over the exception that the step of a map's item has thrown. */
+    void adopt(BugClassifier ofItem) {
+        latestOutcome = ofItem.latestOutcome;
+        stepExceptions.putAll(ofItem.stepExceptions);
+        failedCalls.putAll(ofItem.failedCalls);
     }
 
     void noteFailed(BlockedStep call) {

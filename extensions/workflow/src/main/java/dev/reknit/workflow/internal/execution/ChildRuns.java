@@ -397,7 +397,7 @@ public final class ChildRuns {
                 }
             } while (ChildRetries.replay(this));
             noteSeen();
-            Execution.Outcome outcome = outcome(report);
+            Outcome outcome = outcome(report);
             if (outcome.failure() != null) {
                 if (thrownMoment == NEVER) {
                     thrownMoment = moment;
@@ -412,20 +412,20 @@ public final class ChildRuns {
          * Decodes a report. Its payload has the id of the message, a byte for done or failed, and the result or
          * exception. That of a cancelled child has only the id.
          */
-        private Execution.Outcome outcome(StoredRecord record) {
+        private Outcome outcome(StoredRecord record) {
             int from = WaitRecords.ID_BYTES + 1;
             if (record.payload().length < from) {
                 String message = "The child " + key + " of " + workflow.name() + " was cancelled or abandoned";
-                return new Execution.Outcome(null, new WorkflowException(message, null));
+                return new Outcome(null, new WorkflowException(message, null));
             }
             try {
                 if (record.payload()[WaitRecords.ID_BYTES] == ParentLink.FAILED) {
                     Class<?> owner = workflow.method.getDeclaringClass();
-                    return new Execution.Outcome(null, Failures.decode(record.payload(), from, workflow.values, owner));
+                    return new Outcome(null, Failures.decode(record.payload(), from, workflow.values, owner));
                 }
                 execution.order.noteReceived(workflow.values, record, from);
                 Object value = workflow.values.decode(record.payload(), from);
-                return new Execution.Outcome(
+                return new Outcome(
                         GuardedMethod.boxed(workflow.method.getReturnType()).cast(value), null);
             } catch (RuntimeException unreadable) {
                 throw execution.blockAsMisfit(

@@ -120,7 +120,7 @@ public final class Continuation {
         byte[] arguments = TraceContexts.add(call.encode(execution), execution.trace.continueInNewTrace());
         ByteBuffer payload = ByteBuffer.allocate(HEADER_BYTES + arguments.length)
                 .putLong(run.epoch())
-                .putLong(earlierRecords() + execution.records().size() + 1) // The commit counts as a record too.
+                .putLong(earlierRecords() + execution.history().size() + 1) // The commit counts as a record too.
                 .put(arguments);
         requested = new Requested(next.workflow().version(), position, payload);
         // The halt only unwinds the body. The run is released by commitIfRequested.
@@ -166,7 +166,8 @@ public final class Continuation {
                 next.payload.array());
         StoredRecord published = PublishRecords.carriedOver(records, keptRecords + 1);
         Set<UUID> retired = execution.accessStore(this::obsoleteMessages);
-        int index = records.size(); // For the test hooks, this commit is the next record of the old history.
+        int index =
+                execution.history().size(); // For the test hooks, this commit is the next record of the old history.
         // The stored reason tells the next owner that no step has begun, so that Workflows.patched may return true.
         execution.patches.noteBetweenSteps();
         String reason = execution.patches.reasonForRelease(/* unwritten= */ null);

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments) {
     /** Runs a lambda, and returns its call. {@code method} names the API method in error messages. */
     static DeferredCall of(Execution execution, String method, Callable<?> lambda) {
-        List<DeferredCall> outer = execution.deferred();
+        List<DeferredCall> outer = execution.deferred;
         List<DeferredCall> calls = new ArrayList<>(1);
-        execution.setDeferred(calls);
+        execution.deferred = calls;
         Object result;
         try {
             result = lambda.call();
         } catch (Exception failure) {
             throw CallingThread.<RuntimeException>rethrow(failure);
         } finally {
-            execution.setDeferred(outer);
+            execution.deferred = outer;
         }
         if (calls.size() != 1 || !calls.get(0).isUnchangedResult(result)) {
             throw Misuse.wrongArgument(
@@ -44,7 +44,7 @@ public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments)
 
     /** Notes a call that the body of this thread makes, and returns a placeholder for its result. */
     public static @Nullable Object note(WorkflowVersion served, @Nullable Object[] arguments) {
-        List<DeferredCall> calls = Objects.requireNonNull(Execution.current()).deferred();
+        List<DeferredCall> calls = Objects.requireNonNull(Execution.current()).deferred;
         if (calls == null) {
             throw new RefusedCallException(served.operation.name()
                     + " is called by the body of a workflow. Use Workflows.start in a step, or Workflows.startChild");

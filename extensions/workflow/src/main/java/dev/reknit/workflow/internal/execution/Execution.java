@@ -1,6 +1,8 @@
 package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.CapturedContext;
+import dev.reknit.runtime.Run;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.state.UndoLog;
@@ -9,7 +11,6 @@ import dev.reknit.workflow.internal.FencedException;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.CommitFailures;
@@ -17,8 +18,6 @@ import dev.reknit.workflow.internal.store.Hooks;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.values.Fingerprint;
-import dev.reknit.workflow.internal.values.Values;
-import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -56,15 +55,11 @@ import org.jspecify.annotations.Nullable;
  * say, such as why the run is blocked, the reason tells the next owner whether a step may have begun without a record.
  * {@link Patches} needs that knowledge and composes the text, so this class reports each step and record to it.
  */
-public final class Execution {
+public sealed class Execution permits ItemExecution {
     /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
     static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
 
     private static final long STORE_RETRY_MILLIS = 1000;
-
-    private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
-    private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
-    private static final long MAX_HEAP_BLOCK_MILLIS = TimeUnit.MINUTES.toMillis(15);
 
     static final byte[] EMPTY = {};
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
@@ -92,7 +87,7 @@ public final class Execution {
     final ChildExceptions childExceptions = new ChildExceptions(this);
     public final Continuation continuation = new Continuation(this);
     private final RunEnding ending;
-    final RunTrace trace = new RunTrace(this);
+    final RunTrace trace;
     final StepOrder order = new StepOrder(this);
     private final UnrepeatableCalls unrepeatable = new UnrepeatableCalls(this);
 
@@ -106,14 +101,18 @@ public final class Execution {
     /** True from the engine's call of the workflow method until that call reaches the woven code. */
     private boolean awaitsEntry;
 
+    /** Whether the body has been called, and has not ended. It may be in a step. */
+    private boolean isInBody;
+
     /** The position of the current or latest step or wait; -n while step n is compensated. */
     private int position;
 
     private volatile RunStore.@Nullable SlowStep step;
-    private boolean hasEnteredStep;
+    boolean hasEnteredStep;
 
     /** Collects the calls while the lambda of {@code startChild} or {@code continueWith} runs; otherwise null. */
-    private @Nullable List<DeferredCall> deferred;
+    @Nullable
+    List<DeferredCall> deferred;
 
     /** The compensations of the steps so far, newest first. They are not stored; a replay collects them again. */
     public final Deque<Undo> undos = new ArrayDeque<>();
@@ -121,7 +120,7 @@ public final class Execution {
     // Cancellation, compensation and halts.
 
     /** Whether cancellation was requested, as of the claim, the latest written record or {@link #refresh}. */
-    private boolean cancelled;
+    private volatile boolean cancelled;
 
     /** Whether compensation has begun. Then {@link #moveTo} sets the positions, and a cancellation has no effect. */
     private boolean undoing;
@@ -130,35 +129,26 @@ public final class Execution {
     private volatile @Nullable Halt halt;
 
     /** A record that the store has failed to write. The release writes it, so that its step is not repeated. */
-    private @Nullable StoredRecord unwritten;
-
-    /** A compensation that has to be executed if the run fails. */
-    public record Undo(
-            int position, Method method, @Nullable Object self, List<@Nullable Object> arguments) {
-        /** The position of a step that a mock has answered, which has no record. */
-        public static final int UNRECORDED = 0;
-
-        /** Returns the last argument of an undo method that takes the outcome of its step. */
-        public static Object outcome(Method undo, boolean hasReturned, @Nullable Object result) {
-            boolean takesFlag = undo.getParameterTypes()[undo.getParameterCount() - 1] == boolean.class;
-            return takesFlag ? hasReturned : Optional.ofNullable(result);
-        }
-    }
-
-    /** The result of a workflow body: its return value or its exception. */
-    public record Outcome(@Nullable Object value, @Nullable Throwable failure) {
-        public @Nullable Object get() {
-            if (failure != null) {
-                throw CallingThread.<RuntimeException>rethrow(failure);
-            }
-            return value;
-        }
-    }
+    @Nullable
+    StoredRecord unwritten;
 
     /** The execution that has replayed a saved history, and the reason why it has stopped. */
     public record Verified(Execution execution, Halt stop) {}
 
     public Execution(WorkflowVersion served, StoredRun run, boolean background) {
+        this(served, run, background, /* sharedTrace= */ null);
+    }
+
+    /** Creates the execution of an item of a map, on the records of that item. */
+    Execution(Execution outer, Replay ofItem) {
+        this(outer.served, outer.run, /* background= */ true, outer.trace);
+        onlyReplays = outer.onlyReplays;
+        history = ofItem;
+        clock = outer.clock().over(ofItem);
+    }
+
+    private Execution(WorkflowVersion served, StoredRun run, boolean background, @Nullable RunTrace sharedTrace) {
+        trace = sharedTrace != null ? sharedTrace : new RunTrace(this);
         this.served = served;
         this.run = run;
         this.background = background;
@@ -201,7 +191,7 @@ public final class Execution {
             // The run is not released if inEitherOrder is about to execute it again.
             return order.needsSecondExecution(halt) ? null : ending.release(stop);
         } catch (OutOfMemoryError error) {
-            return ending.release(blockForHeap(error));
+            return ending.release(ResumptionLimits.blockForHeap(this, error));
         } catch (Throwable broken) {
             return ending.release(block("it cannot be executed", broken));
         } finally {
@@ -245,16 +235,34 @@ public final class Execution {
         order.noteReceived(workflow.values, first, continuation.startOffset());
         awaitsEntry = true;
         clock.enterStart(first.time(), isFirstExecution());
+        Outcome outcome = callBody(() -> workflow.invoke(served.receiver, (Object[]) startParts[1]));
+        // If the call has not reached the woven code, the exception is not one of the body.
+        if (awaitsEntry && outcome.failure() != null) {
+            throw blockAsMisfit("its arguments do not suit " + workflow.method, outcome.failure());
+        }
+        return outcome;
+    }
+
+    final Outcome callBody(CapturedContext.Task body) {
+        isInBody = true;
         try {
-            return new Outcome(workflow.invoke(served.receiver, (Object[]) startParts[1]), null);
+            return new Outcome(body.run(), null);
         } catch (Throwable failure) {
-            // If the call has not reached the woven code, the exception is not one of the body.
-            if (awaitsEntry) {
-                throw blockAsMisfit("its arguments do not suit " + workflow.method, failure);
-            }
             return new Outcome(null, failure);
         } finally {
+            isInBody = false;
             leaveBody();
+        }
+    }
+
+    /** Runs work with this as the execution of the current thread. */
+    final <T> T asCurrent(Supplier<T> work) {
+        Execution before = CURRENT.get();
+        CURRENT.set(this);
+        try (AttemptMark.Binding _ = AttemptMark.observe(unrepeatable)) {
+            return work.get();
+        } finally {
+            CURRENT.set(before);
         }
     }
 
@@ -263,24 +271,20 @@ public final class Execution {
      * writes nothing.
      */
     public Verified verify(List<StoredRecord> saved) {
-        return inEitherOrder(each -> new Verified(each, each.replayOnly(saved)));
+        return inEitherOrder(each -> new Verified(each, each.asCurrent(() -> each.replayOnly(saved))));
     }
 
     private Halt replayOnly(List<StoredRecord> saved) {
-        CURRENT.set(this);
         onlyReplays = true;
         history = new Replay(saved);
         continuation.consumePreamble(history);
-        AttemptMark.Binding observed = AttemptMark.observe(unrepeatable);
-        try (observed) {
+        try {
             ending.end(runBody());
             throw new IllegalStateException("a replay has written the end of its run");
         } catch (Halt stop) {
             return stop;
         } catch (Throwable broken) {
             return block("it cannot be executed", broken);
-        } finally {
-            CURRENT.remove();
         }
     }
 
@@ -301,18 +305,25 @@ public final class Execution {
 
     // ---- Switching between the body and its steps
 
+    /** Returns whether the code on this thread is a body, as opposed to a step or a listener of the run's events. */
+    public static boolean isInBody() {
+        Execution execution = CURRENT.get();
+        return execution != null && execution.isInBody;
+    }
+
+    /** Returns the position of the item of a map that this execution serves; 0 if it serves the whole run. */
+    public int itemPosition() {
+        return 0;
+    }
+
+    /** Notes the result that a step has returned, which may have a set or map that orders later calls. */
+    void noteReturned(Operation step, StoredRecord record, @Nullable Object value) {
+        order.noteReceived(step.values, record, record.valueOffset());
+    }
+
     /** Returns whether the lambda of {@code startChild} or {@code continueWith} is running. */
     public boolean defersCalls() {
         return deferred != null;
-    }
-
-    @Nullable
-    List<DeferredCall> deferred() {
-        return deferred;
-    }
-
-    void setDeferred(@Nullable List<DeferredCall> calls) {
-        deferred = calls;
     }
 
     /** Returns the step whose attempt is executing; null if there is none. Any thread may call it. */
@@ -325,8 +336,11 @@ public final class Execution {
     }
 
     /** Returns true once, for the engine's own call of the workflow method, and false for any later call. */
-    public boolean takeEntry() {
+    public boolean takeEntry(Run call) {
         boolean first = awaitsEntry;
+        if (first) {
+            ending.countAs(call);
+        }
         awaitsEntry = false;
         return first;
     }
@@ -443,28 +457,6 @@ public final class Execution {
         return record;
     }
 
-    /**
-     * Implements {@link dev.reknit.workflow.Workflows#publish}. The record has the kind of a patch, because a process
-     * whose code lacks the call should likewise leave the run to other processes.
-     */
-    public void publish(Object value) {
-        int at = nextPositionKeepingTimeout();
-        StoredRecord record = replay(at, PublishRecords.NAME, null);
-        if (record == null) {
-            byte[] payload;
-            try {
-                payload = PublishRecords.encode(workflow.valuesOf(value.getClass()), value);
-            } catch (RuntimeException unsaveable) {
-                throw blockAsMisfit(
-                        "its " + PublishRecords.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
-            }
-            record = append(record(at, Kind.PATCH, PublishRecords.NAME, payload));
-        } else if (record.kind() == Kind.CANCEL) {
-            throw cancel();
-        }
-        continueAfterWait(record.time());
-    }
-
     /** Returns whether an earlier execution may have begun the next step without recording its outcome. */
     boolean mayHaveBegunStep() {
         return history.isAtStoredEnd() && !isFirstExecution();
@@ -499,9 +491,15 @@ public final class Execution {
 
     /** Rereads whether the run is cancelled, and halts if the run has another owner. */
     void refresh() {
-        cancelled = accessStore(this::findOwned)
+        if (accessStore(this::findOwned)
                 .orElseThrow(() -> suspend(new FencedException(run)))
-                .cancelled();
+                .cancelled()) {
+            noteCancelled();
+        }
+    }
+
+    void noteCancelled() {
+        cancelled = true;
     }
 
     /** Reads whether the run is cancelled and not yet compensating, or has lost its owner. Any thread may call it. */
@@ -664,6 +662,27 @@ public final class Execution {
         return record;
     }
 
+    /** Like {@link #noteDurable}, for the record of an atomic step whose transaction has committed. */
+    StoredRecord noteCommitted(StoredRecord record) {
+        return noteDurable(record);
+    }
+
+    /** Returns whether the store has the record of an atomic step whose commit has thrown. */
+    boolean isStored(StoredRecord record) {
+        return accessStore(() -> engine.store().history(run)).size() > record.index();
+    }
+
+    /** Adds the latest record that the items of a map have made durable. */
+    void noteItems(StoredRecord latest) {
+        history.appended(latest);
+        patches.noteBetweenSteps();
+    }
+
+    /** Returns the number of records in the histories before the run's latest continuation. */
+    public long earlierRecords() {
+        return continuation.earlierRecords();
+    }
+
     /** Precedes the write of each record. Halts an execution that must not write, and notifies the test hooks. */
     void beforeWrite(int index) {
         haltIfOnlyReplaying();
@@ -677,7 +696,7 @@ public final class Execution {
     /** A hook may throw an error to simulate a crash at a record. */
     private void notifyTestHooks(int record, boolean durable) {
         try {
-            int index = (int) (continuation.earlierRecords() + record);
+            int index = (int) (earlierRecords() + record);
             Hooks.LISTENERS.forEach(each -> each.onRecord(run.name(), run.key(), index, durable));
         } catch (Error crash) {
             throw suspend(crash);
@@ -731,19 +750,11 @@ public final class Execution {
 
     /** Blocks the run until an operator acts. */
     public Halt block(String reason, @Nullable Throwable cause) {
-        return halt(RunState.BLOCKED, now(), BlockNotice.reason(reason, cause), cause);
+        return halt(RunState.BLOCKED, now(), blockReason(reason, cause), cause);
     }
 
-    /**
-     * Blocks a run until its next replay, because other code may have filled the heap. If a repeated step has again
-     * left no record, its own outcome may be too large, so the run then waits for an operator. So does one that makes
-     * no progress for long, because its own body may fill the heap.
-     */
-    Halt blockForHeap(OutOfMemoryError error) {
-        StoredRecord first = history.sameBlock(BlockNotice.reason(RunReason.NO_HEAP, error));
-        return first != null && (hasEnteredStep ? unwritten == null : now() - first.time() > MAX_HEAP_BLOCK_MILLIS)
-                ? block("it has thrown an error", error)
-                : blockUntilReplayed(RunReason.NO_HEAP, error);
+    String blockReason(String problem, @Nullable Throwable cause) {
+        return BlockNotice.reason(problem + history.itemText(itemPosition()), cause);
     }
 
     /** Blocks a <em>misfit</em>: a run whose code does not fit its history or its values. */
@@ -751,15 +762,10 @@ public final class Execution {
         return blockUntilReplayed(RunReason.MISFIT + problem, cause);
     }
 
-    /**
-     * Blocks a run that is replayed again, by this or another version of the code, after a delay. The delay equals the
-     * time for which the run has already been blocked, limited by a minimum and a maximum.
-     */
+    /** Blocks a run that is replayed again, by this or another version of the code, after a delay. */
     Halt blockUntilReplayed(String problem, @Nullable Throwable cause) {
-        String reason = BlockNotice.reason(problem, cause);
-        StoredRecord first = history.sameBlock(reason);
-        long delay = Math.max(MIN_MISFIT_DELAY_MILLIS, first == null ? 0 : now() - first.time());
-        return halt(RunState.BLOCKED, now() + Math.min(delay, MAX_MISFIT_DELAY_MILLIS), reason, cause);
+        String reason = blockReason(problem, cause);
+        return halt(RunState.BLOCKED, ResumptionLimits.nextReplay(history.sameBlock(reason), now()), reason, cause);
     }
 
     /** Halts the execution and frees its thread; the run resumes at the due time. */
@@ -779,6 +785,13 @@ public final class Execution {
 
     private Halt suspendFor(long millis, @Nullable Throwable cause) {
         return halt(undoing ? RunState.UNDOING : RunState.RUNNING, now() + millis, "", cause);
+    }
+
+    /** Stops this execution as a map or one of its items has stopped. */
+    Halt haltLike(Halt other) {
+        return other.state == RunState.BLOCKED
+                ? halt(RunState.BLOCKED, other.due, other.reason, other.getCause())
+                : halt(RunState.RUNNING, other.due, "", other.getCause());
     }
 
     /** Creates and remembers a halt. For an empty reason, {@link Patches} supplies one. */

@@ -1,13 +1,12 @@
 package dev.reknit.workflow.internal.execution;
 
+import dev.reknit.runtime.Run;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.WorkflowException;
 import dev.reknit.workflow.internal.FencedException;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.execution.Execution.Outcome;
-import dev.reknit.workflow.internal.execution.Execution.Undo;
 import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.store.RunReason;
@@ -40,10 +39,18 @@ public final class RunEnding {
     private final StoredRun run;
     private final RunOwner engine;
 
+    /** The engine's call of the workflow method; null until it has reached the woven code. */
+    private @Nullable Run call;
+
     RunEnding(Execution execution) {
         this.execution = execution;
         run = execution.run;
         engine = execution.engine;
+    }
+
+    /** Sets the call under which the meters count the run, if this execution ends it. */
+    void countAs(Run entry) {
+        call = entry;
     }
 
     // ---- Ending a run
@@ -107,7 +114,7 @@ public final class RunEnding {
             return;
         }
         if (failure instanceof OutOfMemoryError error) { // That of a step has already halted the execution.
-            throw execution.blockForHeap(error);
+            throw ResumptionLimits.blockForHeap(execution, error);
         }
         execution.haltUnlessRecordable(failure);
         // Both calls halt if their case applies. They are skipped if the history continues, because earlier code has
@@ -203,6 +210,8 @@ public final class RunEnding {
             return last;
         });
         execution.trace.stopped(state, last.error());
+        Objects.requireNonNull(call).countAs(/* returned= */ state == RunState.DONE);
+        engine.durations().ofRun(run.name(), state, last.time() - run.created());
         execution.noteDurable(last);
         execution.waits.reportUnread(execution.history().records());
     }

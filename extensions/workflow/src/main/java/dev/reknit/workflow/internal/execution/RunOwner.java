@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.operator.RunDurations;
 import dev.reknit.workflow.internal.store.RunStore;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,8 @@ public interface RunOwner {
     TestSupport tests();
 
     StepRepeats stepRepeats();
+
+    RunDurations durations();
 
     /**
      * Releases a run, either now or once the store is available again. Returns false if the run has ended or has

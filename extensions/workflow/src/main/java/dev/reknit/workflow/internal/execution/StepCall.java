@@ -4,9 +4,11 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.TimeoutException;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.Run;
 import dev.reknit.runtime.RunTracing;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.internal.Misuse;
@@ -66,6 +68,7 @@ public final class StepCall implements DurableAttempts {
 
     private final Execution execution;
     private final Operation operation;
+    private final Site site;
     private final @Nullable Object self;
     private final @Nullable Object[] arguments;
 
@@ -123,20 +126,18 @@ public final class StepCall implements DurableAttempts {
     /** What the latest attempt has thrown; null if it has returned, or is still running. */
     private volatile @Nullable Throwable attemptFailure;
 
+    private long attemptBeganNanos;
+
     /** The span of the current attempt, including its policies; null between attempts, and without a tracer. */
     private volatile RunTracing.@Nullable Span span;
 
-    public StepCall(
-            Execution execution,
-            Operation operation,
-            @Nullable Object self,
-            @Nullable Object[] arguments,
-            boolean isIdempotent) {
-        this.isIdempotent = isIdempotent;
+    public StepCall(Execution execution, Operation operation, Run call) {
         this.execution = execution;
         this.operation = operation;
-        this.self = self;
-        this.arguments = arguments;
+        isIdempotent = call.classification().isDeclaredIdempotent();
+        site = call.method().site();
+        self = call.self();
+        arguments = call.arguments();
         fingerprint = Fingerprint.of(arguments);
         // A loop over a set or map may make its calls in another order than the history has.
         execution.order.acceptOutOfTurn(operation.stepName(), fingerprint);
@@ -249,7 +250,8 @@ public final class StepCall implements DurableAttempts {
         byte[] name = Arrays.copyOfRange(begun.payload(), Fingerprint.BYTES, begun.payload().length);
         String reason = RunReason.IN_DOUBT + "the step " + operation.stepName() + " was interrupted after it had begun "
                 + new String(name, StandardCharsets.UTF_8);
-        boolean isRetried = execution.isRetried() && execution.history().sameBlock(reason) != null;
+        boolean isRetried =
+                execution.isRetried() && execution.history().sameBlock(execution.blockReason(reason, null)) != null;
         if (!isRetried && !isIdempotent && !execution.isCancelled()) {
             throw execution.block(reason, null);
         }
@@ -322,6 +324,7 @@ public final class StepCall implements DurableAttempts {
         }
         execution.setStep(new RunStore.SlowStep(
                 execution.run.id(), execution.run.epoch(), operation.stepName(), execution.now()));
+        attemptBeganNanos = execution.engine.environment().clock().nanoTime();
         span = execution.trace.attempt(operation.stepName(), isUndoCall(), failedAttempts + 1);
     }
 
@@ -330,7 +333,11 @@ public final class StepCall implements DurableAttempts {
         return span != null;
     }
 
-    private void endSpan(@Nullable Throwable failure) {
+    private void endAttempt(@Nullable Throwable failure) {
+        if (!(failure instanceof Halt)) {
+            long nanos = execution.engine.environment().clock().nanoTime() - attemptBeganNanos;
+            execution.engine.durations().ofAttempt(execution.run.name(), operation.stepName(), failure == null, nanos);
+        }
         RunTracing.Span ended = span;
         if (ended != null) {
             span = null;
@@ -362,13 +369,17 @@ public final class StepCall implements DurableAttempts {
         RunTracing.Span current = span;
         Restored entered = current == null ? null : current.enter();
         try (entered) {
-            return operation.atomic ? atomically(plain) : callThroughHooks(plain);
+            return operation.atomic ? atomicallyUntilDecided(plain) : callThroughHooks(plain);
         } catch (Exception failure) {
             attemptFailure = failure;
             throw failure;
         } finally {
             CURRENT.set(before);
         }
+    }
+
+    boolean isAtomic() {
+        return operation.atomic;
     }
 
     boolean needsBeginRecord() {
@@ -398,6 +409,30 @@ public final class StepCall implements DurableAttempts {
         return wrapped.call();
     }
 
+    /**
+     * Halts if the attempt was rolled back because an object was busy, since that is not the step's outcome. The items
+     * of a map conflict with each other as a matter of course, so they repeat the attempt at once instead.
+     */
+    private @Nullable Object atomicallyUntilDecided(Callable<@Nullable Object> body) throws Exception {
+        while (true) {
+            try {
+                return atomically(body);
+            } catch (Exception failure) {
+                boolean repeats = execution.itemPosition() != 0
+                        && StepRepeats.isConflict(execution.engine.store(), failure)
+                        && !hasBeginRecord
+                        && !execution.served.isStopping()
+                        && !isUnwanted();
+                if (!repeats) {
+                    if (CommitFailures.isContention(failure)) {
+                        throw execution.suspendWithDelay(null);
+                    }
+                    throw failure;
+                }
+            }
+        }
+    }
+
     /** Runs an attempt and writes its result in one transaction. Sets {@link #outcome} only if that commits. */
     private @Nullable Object atomically(Callable<@Nullable Object> body) throws Exception {
         StepUnit step = new StepUnit(); // Begins the transaction, and knows whether it has committed.
@@ -410,7 +445,7 @@ public final class StepCall implements DurableAttempts {
             Object result = step.run(() -> {
                 AtomicUnit transaction = Objects.requireNonNull(AtomicUnit.current());
                 transaction.delegateLimit(); // The step's own annotation sets the lock timeout.
-                transaction.nameAfter(operation.label);
+                transaction.nameAfter(site, operation.label);
                 checkJoinable();
                 Object value = callThroughHooks(body);
                 if (!transaction.isRolledBack()) {
@@ -419,7 +454,7 @@ public final class StepCall implements DurableAttempts {
                 return value;
             });
             if (step.isCommitted()) {
-                outcome = execution.noteDurable(Objects.requireNonNull(staged));
+                outcome = execution.noteCommitted(Objects.requireNonNull(staged));
             }
             return result;
         } catch (Exception failure) {
@@ -427,7 +462,6 @@ public final class StepCall implements DurableAttempts {
             if (staged != null && outcome == null) {
                 haltUnlessRolledBack(failure, step.isCommitted());
             }
-            haltOnContention(failure);
             throw failure;
         } finally {
             lock.unlock();
@@ -445,30 +479,16 @@ public final class StepCall implements DurableAttempts {
     }
 
     /**
-     * Halts if an atomic step was rolled back because an object was busy. Such a failure is not the step's outcome, so
-     * the run waits.
-     */
-    private void haltOnContention(Exception failure) {
-        if (CommitFailures.isContention(failure)) {
-            throw execution.suspendWithDelay(null);
-        }
-    }
-
-    /**
      * Halts unless a failed commit has certainly left no record. The next execution reads the result of the commit from
      * the store.
      */
     private void haltUnlessRolledBack(Exception failure, boolean isCommittedInMemory) {
-        if (isCommittedInMemory || CommitFailures.isOfStore(failure) || storeHasFurtherRecord()) {
+        if (isCommittedInMemory
+                || CommitFailures.isOfStore(failure)
+                || execution.isStored(Objects.requireNonNull(staged))) {
             execution.engine.report(failure);
             throw execution.suspendWithDelay(failure);
         }
-    }
-
-    private boolean storeHasFurtherRecord() {
-        List<StoredRecord> stored =
-                execution.accessStore(() -> execution.engine.store().history(execution.run));
-        return stored.size() > execution.history().size();
     }
 
     // ---- DurableAttempts, for the retry policy
@@ -493,7 +513,7 @@ public final class StepCall implements DurableAttempts {
         lock.lock();
         try {
             if (outcome == null) {
-                endSpan(failure);
+                endAttempt(failure);
                 execution.haltUnlessRecordable(failure);
                 long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
                 recordLock.lock();
@@ -537,7 +557,7 @@ public final class StepCall implements DurableAttempts {
         CURRENT.set(outer);
         execution.leaveStep();
         execution.setStep(null);
-        endSpan(failure);
+        endAttempt(failure);
         lock.lock();
         recordLock.lock();
         try {
@@ -558,7 +578,7 @@ public final class StepCall implements DurableAttempts {
     private StoredRecord appendReturn(@Nullable Object value) {
         // An atomic step that returns without an outcome has rolled back, so it must not be compensated.
         if (operation.atomic && undo != null) {
-            return execution.append(record(Kind.ROLLBACK, null, operation.values.encode(value)));
+            return execution.append(record(Kind.ROLLBACK, null, encodeResult(value)));
         }
         return execution.append(resultRecord(value));
     }
@@ -611,11 +631,15 @@ public final class StepCall implements DurableAttempts {
 
     private StoredRecord resultRecord(@Nullable Object value) {
         try {
-            return plainRecord(Kind.RESULT, null, operation.values.encode(isUndoCall() ? null : value))
+            return plainRecord(Kind.RESULT, null, encodeResult(isUndoCall() ? null : value))
                     .withChanges(Objects.requireNonNull(changes).encode(value));
         } catch (RuntimeException unsaveable) {
             return plainRecord(Kind.UNSAVED, unsaveable, operation.values.encode(Values.problemOfResult(unsaveable)));
         }
+    }
+
+    private byte[] encodeResult(@Nullable Object value) {
+        return operation.method.getReturnType() == void.class ? Values.ofVoid() : operation.values.encode(value);
     }
 
     private StoredRecord record(Kind kind, @Nullable Throwable failure, byte[] payload) {
@@ -662,8 +686,7 @@ public final class StepCall implements DurableAttempts {
         if (record.kind() == Kind.RESULT && undo != null) {
             registerUndo(/* hasReturned= */ true, decode(record)); // A second copy, which the body cannot change.
         }
-        // The result may have a set or map that changes the order of later calls.
-        execution.order.noteReceived(operation.values, record, record.valueOffset());
+        execution.noteReturned(operation, record, value);
         Object linked = value == null ? null : resultWithArguments(record);
         execution.continueAfterStep(record, null);
         return linked != null ? linked : value;
@@ -681,6 +704,11 @@ public final class StepCall implements DurableAttempts {
     }
 
     private @Nullable Object decode(StoredRecord record) {
+        return decode(execution, operation, record);
+    }
+
+    /** Returns the result or exception in a record of a step, or blocks the run. */
+    static @Nullable Object decode(Execution execution, Operation operation, StoredRecord record) {
         try {
             if (record.kind() == Kind.FAILURE) {
                 return Failures.decode(
@@ -694,7 +722,8 @@ public final class StepCall implements DurableAttempts {
             if (BlockedStep.isGiven(record)) {
                 Values.checkType(value, operation.method.getGenericReturnType());
             }
-            if (value == null && type.isPrimitive()) {
+            boolean wasVoid = Values.isVoid(record.payload(), record.valueOffset()) && type != Void.class;
+            if (wasVoid || (value == null && type.isPrimitive())) {
                 throw new IllegalStateException("the step has recorded no value, but now returns " + type);
             }
             return GuardedMethod.boxed(type).cast(value);
@@ -706,9 +735,9 @@ public final class StepCall implements DurableAttempts {
     private void registerUndo(boolean hasReturned, @Nullable Object result) {
         if (undo != null) {
             if (undo.getParameterCount() > arguments.length) {
-                undoArguments.add(Execution.Undo.outcome(undo, hasReturned, result));
+                undoArguments.add(Undo.outcome(undo, hasReturned, result));
             }
-            execution.undos.push(new Execution.Undo(position, undo, self, undoArguments));
+            execution.undos.push(new Undo(position, undo, self, undoArguments));
         }
     }
 }

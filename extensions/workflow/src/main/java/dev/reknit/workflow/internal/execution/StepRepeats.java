@@ -26,8 +26,8 @@ public final class StepRepeats {
     /** How long a count is kept. Its run may have continued in any process. */
     private static final long KEEP_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-    /** A call of a step, identified by the number of records that its run has written. */
-    private record Call(UUID run, long records) {}
+    /** A call of a step, identified by the number of records that its run has written, and its item in a map. */
+    private record Call(UUID run, long records, int item) {}
 
     private record Losses(int count, long latestMillis) {}
 
@@ -38,24 +38,36 @@ public final class StepRepeats {
      * can only commit in that database, so there a conflict in another one is the step's outcome too.
      */
     void haltIfTransient(Execution execution, String step, Throwable failure) {
-        RunStore store = execution.engine.store();
-        List<Reason> reasons = CommitFailures.ofOwnTransaction(failure)
-                .filter(each ->
-                        (each.reason() == Reason.CONFLICT && !store.isShared()) || store.isReachedBy(each.source()))
-                .map(Origin::reason)
-                .toList();
+        List<Reason> reasons = transientReasons(execution.engine.store(), failure);
         if (reasons.isEmpty()) {
             return;
         }
         StoredRun run = execution.run;
-        long records =
-                execution.continuation.earlierRecords() + execution.history().size();
-        if (mayRepeat(new Call(run.id(), records), reasons.contains(Reason.LOST_CONNECTION), execution.now())) {
+        long records = execution.earlierRecords() + execution.history().size();
+        if (mayRepeat(
+                new Call(run.id(), records, execution.itemPosition()),
+                reasons.contains(Reason.LOST_CONNECTION),
+                execution.now())) {
             String reason = failure.getClass().getName();
             execution.engine.publish(
                     WorkflowCode.WORKFLOW_STEP_REPEATED.with(run.name(), run.key(), step, reason), failure);
             throw execution.suspendWithDelay(failure);
         }
+    }
+
+    /** Returns whether an atomic step has only lost a conflict with another transaction. */
+    static boolean isConflict(RunStore store, Throwable failure) {
+        List<Reason> reasons = transientReasons(store, failure);
+        return CommitFailures.isContention(failure)
+                || (!reasons.isEmpty() && reasons.stream().allMatch(each -> each == Reason.CONFLICT));
+    }
+
+    private static List<Reason> transientReasons(RunStore store, Throwable failure) {
+        return CommitFailures.ofOwnTransaction(failure)
+                .filter(each ->
+                        (each.reason() == Reason.CONFLICT && !store.isShared()) || store.isReachedBy(each.source()))
+                .map(Origin::reason)
+                .toList();
     }
 
     /** Counts a lost connection. Any other failure ends the series. */

@@ -44,7 +44,7 @@ public interface TestSupport {
 
     /** Compensates the steps that one execution has called on mocks. */
     interface Mocks {
-        void undo(Execution.Undo undo) throws Throwable;
+        void undo(Undo undo) throws Throwable;
     }
 
     /** A run after its end, with its last record and that of its published value, if any. */

@@ -8,6 +8,7 @@ import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.Replies;
 import dev.reknit.workflow.internal.history.UnreadMessages;
@@ -204,6 +205,26 @@ public final class Waits {
         execution.continueAfterWait(record.time());
     }
 
+    /**
+     * Implements {@link Workflows#publish}. The record has the kind of a patch, because a process whose code lacks the
+     * call should likewise leave the run to other processes.
+     */
+    public void publish(Object value) {
+        int position = execution.nextPositionKeepingTimeout();
+        StoredRecord record = replay(position, PublishRecords.NAME);
+        if (record == null) {
+            byte[] payload;
+            try {
+                payload = PublishRecords.encode(workflow.valuesOf(value.getClass()), value);
+            } catch (RuntimeException unsaveable) {
+                throw execution.blockAsMisfit(
+                        "its " + PublishRecords.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
+            }
+            record = execution.append(execution.record(position, Kind.PATCH, PublishRecords.NAME, payload));
+        }
+        execution.continueAfterWait(record.time());
+    }
+
     /** Records and returns the time at which a series of waits for children ends. A wait must follow at once. */
     long recordDeadline(Duration timeout) {
         int position = execution.nextPosition();
@@ -365,7 +386,7 @@ public final class Waits {
                 mailbox().endWait();
                 return message;
             }
-            boolean mayPark = Unwinding.isSafe(workflow, request.called);
+            boolean mayPark = mayPark(request.called);
             boolean loopKeepsThread = mayPark && canKeepThread(keepsThreadUntil);
             if (isFirstRead) {
                 appendAwait(request, due, loopKeepsThread);
@@ -508,13 +529,18 @@ public final class Waits {
      */
     void await(long due, String reason, Method called) {
         execution.haltIfOnlyReplaying();
-        // An undo method runs after the body has ended, so no frame of the body can notice the halt.
-        if (!execution.isCancelled()
-                && due - execution.now() > MAX_THREAD_WAIT_MILLIS
-                && (execution.isUndoing() || Unwinding.isSafe(workflow, called))) {
+        if (!execution.isCancelled() && due - execution.now() > MAX_THREAD_WAIT_MILLIS && mayPark(called)) {
             throw execution.park(due, reason);
         }
         awaitOnThread(due, /* forChild= */ false, () -> false);
+    }
+
+    /**
+     * An undo method runs after the body has ended, so no frame of the body can notice the halt. The item of a map
+     * shares its run with other items, and so waits on its own thread.
+     */
+    private boolean mayPark(Method called) {
+        return execution.itemPosition() == 0 && (execution.isUndoing() || Unwinding.isSafe(workflow, called));
     }
 
     /**

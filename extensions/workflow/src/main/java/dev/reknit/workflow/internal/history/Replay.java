@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -62,12 +63,28 @@ public final class Replay {
     /** Whether this execution has appended a record other than a reading of the clock. */
     private boolean hasProgressed;
 
+    /** The calls of {@code Workflows.map} by position, including those that were set aside. */
+    private final NavigableMap<Integer, MapRecords> maps = new TreeMap<>();
+
+    /** The history that has the run's blocks and maps: this one, unless it belongs to an item of a map. */
+    private final Replay ofRun;
+
     public Replay(List<StoredRecord> stored) {
+        this(stored, /* outer= */ null);
+    }
+
+    /** Creates the history of an item of a map, if the history of its run is given. */
+    public Replay(List<StoredRecord> stored, @Nullable Replay outer) {
         this.stored = stored;
+        ofRun = outer == null ? this : outer;
 
         for (StoredRecord each : stored) {
             highestPosition = Math.max(highestPosition, each.position());
-            if (each.kind() == Kind.RETRY) {
+            MapRecords map = each.kind() == Kind.ITEMS || each.kind() == Kind.RESULT ? mapAt(each.position()) : null;
+            noteIfMap(each);
+            if (map != null) {
+                map.add(each);
+            } else if (each.kind() == Kind.RETRY) {
                 setAsideFrom(each.position());
             } else if (each.kind() == Kind.BLOCK) {
                 blocks.add(each.name());
@@ -87,7 +104,9 @@ public final class Replay {
         int index = (int)
                 toReplay.stream().takeWhile(each -> each.position() != position).count();
         List<StoredRecord> tail = toReplay.subList(index, toReplay.size());
-        tail.stream().filter(Replay::isOutcome).forEach(each -> setAside.put(each.position(), each));
+        tail.stream()
+                .filter(each -> each.kind() == Kind.MAP || (isOutcome(each) && mapAt(each.position()) == null))
+                .forEach(each -> setAside.put(each.position(), each));
         setAsideMessages.addAll(
                 0, tail.stream().filter(each -> each.kind() == Kind.MESSAGE).toList());
         tail.clear();
@@ -156,6 +175,7 @@ public final class Replay {
     /** Adds a record that this execution has made durable. */
     public void appended(StoredRecord record) {
         appended.add(record);
+        noteIfMap(record);
         hasProgressed |= record.kind() != Kind.CLOCK;
     }
 
@@ -167,6 +187,31 @@ public final class Replay {
     /** Returns the records that follow an earlier value of {@link #passed}. */
     public List<StoredRecord> since(int passed) {
         return Stream.concat(toReplay.stream(), appended.stream()).skip(passed).toList();
+    }
+
+    // ---- Maps
+
+    private void noteIfMap(StoredRecord record) {
+        if (record.kind() == Kind.MAP) {
+            maps.putIfAbsent(record.position(), new MapRecords(record));
+        }
+    }
+
+    /** Keeps the next positions for the items of a map. */
+    public void reserve(int positions) {
+        highestPosition += positions;
+    }
+
+    /** Returns the map that has a position, or an item with it; null if there is none. */
+    public @Nullable MapRecords mapAt(int position) {
+        Map.Entry<Integer, MapRecords> next = maps.ceilingEntry(position);
+        return next != null && position >= next.getValue().firstPosition() ? next.getValue() : null;
+    }
+
+    /** Returns the words by which the reason of a block names the item at a position; empty if that is no item. */
+    public String itemText(int position) {
+        MapRecords map = ofRun.mapAt(position);
+        return map == null ? "" : " (at index " + (position - map.firstPosition()) + " of a map)";
     }
 
     // ---- Steps in another order
@@ -227,14 +272,14 @@ public final class Replay {
 
     // ---- The history as a whole
 
-    /** Returns all records, with those of this execution. */
+    /** Returns all records, with those of this execution; but only its latest {@code ITEMS} record of each map. */
     public List<StoredRecord> records() {
         return Stream.concat(stored.stream(), appended.stream()).toList();
     }
 
     /** Returns the number of records, which is the index of the next new one. */
     public int size() {
-        return stored.size() + appended.size();
+        return appended.isEmpty() ? stored.size() : appended.getLast().index() + 1;
     }
 
     /** Returns the record with the arguments of the run. */
@@ -250,6 +295,10 @@ public final class Replay {
     /** Returns the names of the steps that have returned, in their order. */
     public List<String> completedSteps() {
         return toReplay.stream()
+                .flatMap(each -> each.kind() == Kind.MAP
+                        ? Objects.requireNonNull(mapAt(each.position())).byItem().stream()
+                                .flatMap(List::stream)
+                        : Stream.of(each))
                 .filter(each -> each.position() > 0 && isOutcome(each) && each.kind() != Kind.FAILURE)
                 .map(StoredRecord::name)
                 .toList();
@@ -267,6 +316,8 @@ public final class Replay {
     public @Nullable StoredRecord sameBlock(String reason) {
         if (!appended.isEmpty()) {
             return null;
+        } else if (ofRun != this) {
+            return ofRun.sameBlock(reason);
         }
         for (int i = stored.size() - 1; i > 0 && stored.get(i).kind() == Kind.BLOCK; i--) {
             if (stored.get(i).name().equals(reason)) {
@@ -278,7 +329,7 @@ public final class Replay {
 
     /** Returns whether the reason of any stored block has a prefix. */
     public boolean hasBlock(String prefix) {
-        return blocks.stream().anyMatch(each -> each.startsWith(prefix));
+        return ofRun.blocks.stream().anyMatch(each -> each.startsWith(prefix));
     }
 
     /** Returns the number of stored records after the latest block whose reason has a prefix; all if there is none. */
@@ -296,13 +347,13 @@ public final class Replay {
     /** Returns the distinct names of the steps and children that appear in some records. */
     public static List<String> stepsIn(List<StoredRecord> records) {
         return records.stream()
-                .filter(each -> isOfStep(each) || each.kind() == Kind.UNSAVED)
+                .filter(each -> isOfStep(each) || each.kind() == Kind.UNSAVED || each.kind() == Kind.MAP)
                 .map(StoredRecord::name)
                 .distinct()
                 .toList();
     }
 
-    private static boolean isOutcome(StoredRecord record) {
+    static boolean isOutcome(StoredRecord record) {
         return record.kind() == Kind.RESULT || record.kind() == Kind.ROLLBACK || record.kind() == Kind.FAILURE;
     }
 

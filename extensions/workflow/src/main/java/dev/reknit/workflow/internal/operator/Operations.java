@@ -8,6 +8,7 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.MapRecords;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.RetainedChildren;
@@ -54,7 +55,9 @@ public final class Operations implements WorkflowsMXBean {
                 ? null
                 : new History(
                         RunViews.of(run),
-                        store.index().records(run).stream().map(RunViews::of).toList());
+                        MapRecords.collapse(store.index().records(run)).stream()
+                                .map(RunViews::of)
+                                .toList());
     }
 
     @Override
@@ -86,7 +89,7 @@ public final class Operations implements WorkflowsMXBean {
     public static Report describe(RunStore.Row row, List<StoredRecord> records) {
         return new Report(
                 RunViews.summary(row),
-                records.stream().map(RunViews::detail).toList(),
+                MapRecords.collapse(records).stream().map(RunViews::detail).toList(),
                 remedies(row.run(), records).in(row.run().shownState()));
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal.operator;
 
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.history.MapRecords;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.QueuedStart;
 import dev.reknit.workflow.internal.history.WaitRecords;
@@ -32,7 +33,7 @@ public final class RecordedValues {
 
     /** Returns the arguments, results, received payloads and replies in a history. */
     public static List<Recorded> in(List<StoredRecord> history) {
-        return history.stream()
+        return MapRecords.expand(history.stream())
                 .filter(each -> offset(each) != NO_VALUE)
                 .map(each -> new Recorded(
                         RunViews.of(each), Arrays.copyOfRange(each.payload(), offset(each), each.payload().length)))

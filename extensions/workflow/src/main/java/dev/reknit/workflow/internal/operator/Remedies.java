@@ -6,6 +6,7 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.MapRecords;
 import dev.reknit.workflow.internal.history.ParentLink;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.store.RunReader.Remedy;
@@ -110,7 +111,7 @@ public record Remedies(String name, String key, RunReason reason, List<StoredRec
     }
 
     private Optional<StoredRecord> latestRecord(BlockedStep call) {
-        return history.stream()
+        return MapRecords.expand(history.stream())
                 .filter(each -> each.position() == call.position() && each.kind() != Kind.BLOCK)
                 .reduce((earlier, later) -> later);
     }

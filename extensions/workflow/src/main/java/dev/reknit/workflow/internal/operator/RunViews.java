@@ -5,6 +5,7 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ChildFailure;
+import dev.reknit.workflow.internal.history.MapRecords;
 import dev.reknit.workflow.internal.history.PublishRecords;
 import dev.reknit.workflow.internal.history.WaitRecords;
 import dev.reknit.workflow.internal.store.RunReader;
@@ -16,10 +17,12 @@ import dev.reknit.workflow.internal.store.RunReader.Query;
 import dev.reknit.workflow.internal.store.RunReader.Run;
 import dev.reknit.workflow.internal.store.RunReader.Summary;
 import dev.reknit.workflow.internal.store.RunReason;
+import dev.reknit.workflow.internal.store.RunStore;
 import dev.reknit.workflow.internal.store.RunStore.Count;
 import dev.reknit.workflow.internal.store.RunStore.Row;
 import dev.reknit.workflow.internal.store.RunStore.SlowStep;
 import dev.reknit.workflow.internal.values.FailureReport;
+import dev.reknit.workflow.internal.values.Values;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -60,14 +63,18 @@ public final class RunViews {
                 record.kind().name(),
                 record.name(),
                 record.time(),
-                Math.max(0, record.attempt()),
+                record.kind() == Kind.MAP ? 0 : Math.max(0, record.attempt()),
                 record.error());
     }
 
-    /** Describes a record with the text in its payload: a published value, the awaited children, or an exception. */
+    /** Describes a record with the text in its payload: a published value, the key of a child, the awaited children, or an exception. */
     public static Detail detail(StoredRecord record) {
         if (PublishRecords.is(record)) {
             return new Detail(of(record), record.payload().length == 0 ? ENCRYPTED : PublishRecords.text(record), "");
+        }
+        if (isStartOfChild(of(record)) && record.payload().length > 0) {
+            Object[] identity = Values.PLAIN.decodeArray(record.payload(), StoredRecord.FINGERPRINT_BYTES);
+            return new Detail(of(record), (String) identity[1], "");
         }
         if (record.kind() == Kind.AWAIT) {
             return new Detail(of(record), WaitRecords.awaitedIn(record), "");
@@ -78,6 +85,24 @@ public final class RunViews {
         }
         FailureReport report = FailureReport.in(record);
         return report == null ? new Detail(of(record), "", "") : new Detail(of(record), report.text(), report.trace());
+    }
+
+    public static boolean isStartOfChild(Entry record) {
+        return record.kind().equals(Kind.RESULT.name()) && record.name().startsWith(RunStore.CHILD_START);
+    }
+
+    /** Returns the manual's word for a record. Several kinds of note are stored as a patch. */
+    public static String word(Entry record) {
+        if (isStartOfChild(record)) {
+            return "child";
+        } else if (!record.kind().equals(Kind.PATCH.name()) || record.name().startsWith("patch ")) {
+            return record.kind().toLowerCase(Locale.ROOT);
+        }
+        return switch (record.name()) {
+            case RecordedValues.CONTINUATION -> "continuation";
+            case PublishRecords.NAME -> "publish";
+            default -> "note";
+        };
     }
 
     /** Returns the text by which the record of a wait names its first few children. */
@@ -129,7 +154,7 @@ public final class RunViews {
                 slow == null ? 0 : slow.since(),
                 activity == Activity.RETRYING ? last.attempt() : 0,
                 showsException ? last.error() : "",
-                showsException ? detail(last).message() : "",
+                showsException ? detail(last).message() : run.isActive() ? MapRecords.progress(last) : "",
                 row.owner());
     }
 

@@ -68,7 +68,7 @@ public final class StepCompletion {
             String returns = step.type().equals(BlockedStep.UNKNOWN) ? " may have a result" : " returns " + step.type();
             throw refusal(run, "The step " + step.name() + returns + ". Pass the result, or --null for none.");
         }
-        commit(new byte[0]);
+        commit(Values.ofVoid());
     }
 
     /** Completes the step, or throws an {@link IllegalArgumentException} if the result does not suit it. */
@@ -86,7 +86,7 @@ public final class StepCompletion {
             throw new IllegalArgumentException(
                     "The result cannot be saved: " + Values.problemOfResult(unsaveable), unsaveable);
         }
-        commit(encoded);
+        commit(result == null && !force && step.type().equals(BlockedStep.VOID) ? Values.ofVoid() : encoded);
     }
 
     private boolean hasTypeOfStep(Object result) {

@@ -177,7 +177,7 @@ public interface RunReader {
      * @param stepSince when a slow step began; otherwise 0
      * @param attempt the number of the attempt that has failed; otherwise 0
      * @param error the class of the exception in the latest record; otherwise empty
-     * @param message the message of that exception
+     * @param message the message of that exception; without one, the progress of a map
      * @param owner the live process that executes it; otherwise empty
      */
     record Summary(

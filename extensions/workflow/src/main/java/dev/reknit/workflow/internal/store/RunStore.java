@@ -87,6 +87,21 @@ public interface RunStore extends AutoCloseable {
         return record(run, record, state);
     }
 
+    /** Like {@link #record} with the state RUNNING, but appends nothing if the history has the record's index. */
+    Insertion recordIfFree(StoredRun run, StoredRecord record, String reason);
+
+    /** The result of {@link #recordIfFree}. */
+    enum Insertion {
+        INSERTED,
+        /** The record was appended, and cancellation of the run is requested. */
+        INSERTED_INTO_CANCELLED,
+        INDEX_TAKEN;
+
+        public static Insertion into(boolean isCancelled) {
+            return isCancelled ? INSERTED_INTO_CANCELLED : INSERTED;
+        }
+    }
+
     /**
      * Sets a prefix that each further claim adds to the {@code StoredRun.reason} of its run. The prefix lists the
      * patches in this process's code; see {@code PatchMarks}.
@@ -138,6 +153,14 @@ public interface RunStore extends AutoCloseable {
     default long nextDue(Set<String> workflows) {
         return Long.MAX_VALUE;
     }
+
+    /**
+     * Makes the unfinished runs due that would become so between now and a later time, after the clock was set back.
+     * They keep their order. That ends no wait early, since a replay waits again for the time in its records.
+     *
+     * @param millis by which the clock was set back
+     */
+    void bringForward(long dueBy, long millis);
 
     /** Returns the active runs that this process owns. Also repairs any list of due runs that it keeps in memory. */
     List<StoredRun> owned();

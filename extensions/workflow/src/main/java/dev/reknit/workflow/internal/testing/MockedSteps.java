@@ -6,11 +6,11 @@ import dev.reknit.Step;
 import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.execution.Execution;
-import dev.reknit.workflow.internal.execution.Execution.Outcome;
-import dev.reknit.workflow.internal.execution.Execution.Undo;
 import dev.reknit.workflow.internal.execution.Halt;
+import dev.reknit.workflow.internal.execution.Outcome;
 import dev.reknit.workflow.internal.execution.Overrides;
 import dev.reknit.workflow.internal.execution.TestSupport;
+import dev.reknit.workflow.internal.execution.Undo;
 import dev.reknit.workflow.internal.values.Fingerprint;
 import dev.reknit.workflow.internal.values.Values;
 import java.lang.reflect.Method;
@@ -49,7 +49,7 @@ public final class MockedSteps implements TestSupport.Mocks {
     private @Nullable Method firstUnreplayedStep;
 
     /** Identifies the n-th call of a method in a run. {@code earlierRecords} differs after each continuation. */
-    private record Call(UUID run, long earlierRecords, Method method, int number) {}
+    private record Call(UUID run, long earlierRecords, int item, Method method, int number) {}
 
     /** The outcome of a stub, with a copy of its result from before the body could change it. */
     private record Stubbed(
@@ -186,7 +186,8 @@ public final class MockedSteps implements TestSupport.Mocks {
     private Call countCall(Method method) {
         return new Call(
                 execution.run.id(),
-                execution.continuation.earlierRecords(),
+                execution.earlierRecords(),
+                execution.itemPosition(),
                 method,
                 calls.merge(method, 1, Integer::sum));
     }

@@ -74,12 +74,12 @@ public final class ArgumentChanges {
             @Nullable Object[] before = each.cell.before();
             int common = each.cell.hasFixedOrder() ? Math.min(before.length, each.now.length) : 0;
             int first = 0;
-            while (first < common && isSame(before[first], each.now[first])) {
+            while (first < common && Immutables.isSame(before[first], each.now[first])) {
                 first++;
             }
             int last = 0;
             while (first + last < common
-                    && isSame(before[before.length - 1 - last], each.now[each.now.length - 1 - last])) {
+                    && Immutables.isSame(before[before.length - 1 - last], each.now[each.now.length - 1 - last])) {
                 last++;
             }
             changed.add(each.cell.label()).add(each.cell.hash().get());
@@ -200,16 +200,12 @@ public final class ArgumentChanges {
         try {
             @Nullable Object[] now = cell.read().get();
             return now.length == contents.length
-                            && IntStream.range(0, now.length).allMatch(i -> isSame(now[i], contents[i]))
+                            && IntStream.range(0, now.length).allMatch(i -> Immutables.isSame(now[i], contents[i]))
                     ? null
                     : now;
         } catch (RuntimeException unreadable) {
             return null;
         }
-    }
-
-    private static boolean isSame(@Nullable Object one, @Nullable Object other) {
-        return one == other || (one != null && Serializers.isInline(one) && one.equals(other));
     }
 
     /**

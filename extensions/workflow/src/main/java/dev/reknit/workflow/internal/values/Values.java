@@ -65,6 +65,9 @@ public final class Values {
     /** Encodes only the JDK's types, so it needs no class of the application. */
     public static final Values PLAIN = new Values(null, Stream.empty());
 
+    /** A null that has bytes, unlike any encoded result. Earlier releases read it as null too. */
+    private static final byte[] VOID = PLAIN.write(null, NONE_EXISTS, UnaryOperator.identity(), MAX_BYTES);
+
     public Values(Method method) {
         this(
                 method.getDeclaringClass().getClassLoader(),
@@ -93,6 +96,15 @@ public final class Values {
     Values within(Class<?> type) {
         return extended.computeIfAbsent(
                 type, _ -> new Values(loader, Stream.concat(declared.stream(), Stream.of(type))));
+    }
+
+    /** Returns the result of a {@code void} step. */
+    public static byte[] ofVoid() {
+        return VOID.clone();
+    }
+
+    public static boolean isVoid(byte[] bytes, int from) {
+        return Arrays.equals(bytes, from, bytes.length, VOID, 0, VOID.length);
     }
 
     public byte[] encode(@Nullable Object value) {
@@ -154,7 +166,8 @@ public final class Values {
         return write(value, existing, substitute, MAX_BYTES);
     }
 
-    private byte[] write(Object value, CallEncoding.Known existing, UnaryOperator<Object> substitute, int maxBytes) {
+    private byte[] write(
+            @Nullable Object value, CallEncoding.Known existing, UnaryOperator<Object> substitute, int maxBytes) {
         ClassTable classes = new ClassTable();
         classes.allow(types);
         CallEncoding encoding = new CallEncoding(classes);

@@ -92,7 +92,7 @@ public final class JournalGate {
         if (owner.journal() == CurrentCall.journalOfThread()) { // This thread applies a call that the cluster ordered.
             return open(self);
         }
-        WorkflowBody.refuse(gate); // Throws only within the body of a workflow.
+        WorkflowBody.beforeDurableCall(gate);
         return CommandCall.ordered(
                 gate.open(/* self= */ null, /* arguments= */ null), // Locks nothing: the body does not run here.
                 ordered.begin(self, method(owner.journal().methods())));
@@ -114,7 +114,7 @@ public final class JournalGate {
      * Locks the object and opens a scope. If {@code waits} is false, the call leaves its wait to {@link #awaitSafe}.
      */
     private JournaledCall openScope(Object self, boolean waits) {
-        WorkflowBody.refuse(gate); // Throws only within the body of a workflow.
+        WorkflowBody.beforeDurableCall(gate);
         UndoLog enclosingLog = UndoLog.current();
         if (enclosingLog != null && getsOwnRecord(self, enclosingLog)) {
             enclosingLog.beforeReplayable(); // Makes the open scopes report their changes so far.

@@ -1,7 +1,9 @@
 package dev.reknit.runtime.journal.commands;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.journal.records.RecordType;
+import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.state.CheckpointGate;
 import java.nio.ByteBuffer;
 import java.util.Random;
@@ -66,12 +68,24 @@ public final class WorkflowBody {
         return used && ACTIVE.get();
     }
 
-    /** Rejects a durable call from the body of a workflow, since each replay of the body would repeat its changes. */
-    public static void refuse(CheckpointGate method) {
+    /** An {@linkplain AttemptMark#observe observer} that also learns of journaled and atomic calls, before they start. */
+    public interface DurableCalls {
+        /** May reject the call by throwing. */
+        void beforeDurableCall(Site method);
+    }
+
+    /**
+     * Rejects a durable call from the body of a workflow, since each replay of the body would repeat its changes.
+     * Announces one from a step, which a crash could repeat.
+     */
+    public static void beforeDurableCall(CheckpointGate method) {
         if (isActive()) {
             throw new RefusedCallException(
                     method.describe()
                             + " is called by the body of a workflow, so each replay would repeat it. Annotate it with @Step, or call it from a step");
+        }
+        if (used && AttemptMark.currentObserver() instanceof DurableCalls step) {
+            step.beforeDurableCall(method.site());
         }
     }
 }
