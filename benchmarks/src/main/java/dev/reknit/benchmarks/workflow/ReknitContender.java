@@ -56,10 +56,14 @@ final class ReknitContender implements Contender {
     }
 
     static Contender shared(DataSource pool) {
+        share(pool);
+        return new ReknitContender("database", new InDatabase());
+    }
+
+    static void share(DataSource pool) {
         DataSources.of(Environment.current()).register(DataSources.DEFAULT, pool);
         Reknit.configuration().set("reknit.store.database.type", "jdbc");
         Reknit.configuration().set("reknit.store.database.shared", "on");
-        return new ReknitContender("database", new InDatabase());
     }
 
     static Contender in(Path folder) {

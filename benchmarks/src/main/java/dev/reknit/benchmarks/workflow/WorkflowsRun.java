@@ -89,7 +89,7 @@ public final class WorkflowsRun {
         }
     }
 
-    private static HikariDataSource pool(PostgresServer server, int connections) {
+    static HikariDataSource pool(PostgresServer server, int connections) {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(server.url());
         pool.setMaximumPoolSize(connections);

@@ -234,7 +234,7 @@ public sealed class Execution permits ItemExecution {
         // The arguments may have a set or map that determines the order of the steps.
         order.noteReceived(workflow.values, first, continuation.startOffset());
         awaitsEntry = true;
-        clock.enterStart(first.time(), isFirstExecution());
+        clock.enterStart(first.time(), /* isFirstExecution= */ run.epoch() <= 1);
         Outcome outcome = callBody(() -> workflow.invoke(served.receiver, (Object[]) startParts[1]));
         // If the call has not reached the woven code, the exception is not one of the body.
         if (awaitsEntry && outcome.failure() != null) {
@@ -459,11 +459,7 @@ public sealed class Execution permits ItemExecution {
 
     /** Returns whether an earlier execution may have begun the next step without recording its outcome. */
     boolean mayHaveBegunStep() {
-        return history.isAtStoredEnd() && !isFirstExecution();
-    }
-
-    private boolean isFirstExecution() {
-        return run.epoch() <= 1; // Each claim raises the epoch.
+        return history.isAtStoredEnd() && run.epoch() > 1; // Each claim raises the epoch.
     }
 
     /** Returns whether this execution results from an operator's request to retry the run. */

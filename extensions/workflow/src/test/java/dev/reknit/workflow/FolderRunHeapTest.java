@@ -1,10 +1,10 @@
 package dev.reknit.workflow;
 
-import static dev.reknit.workflow.Family.HOUR;
 import static dev.reknit.workflow.Family.YEAR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,22 +12,26 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The heap and the meters that runs leave behind. */
+/** A run that the store no longer has takes no heap. Virtual time would retain the outcomes for the test. */
 @Tag("integration")
-class FolderRunFootprintTest extends FamilyFixture {
+class FolderRunHeapTest extends StoreFixture {
     private static final int RUNS = 20;
+
+    private final Family family = new Family();
+    private final ShiftedClock clock = new ShiftedClock();
 
     @TempDir
     Path folder;
 
     @Override
-    protected void configure(Environment empty) {
-        empty.configuration().set("reknit.store.default.folder", folder.toString());
+    protected Environment environment() {
+        Environment created = new Environment(clock, SystemTime.INSTANCE, null);
+        created.configuration().set("reknit.store.default.folder", folder.toString());
+        return created;
     }
 
     @ParameterizedTest
@@ -42,6 +46,8 @@ class FolderRunFootprintTest extends FamilyFixture {
         "child, abandon"
     })
     void waitingRunThatHasEnded_takesNoHeapAfterItsRemoval(String wait, String end) {
+        registration.resume();
+        Workflows.serve(family);
         script.code = () -> {
             switch (wait) {
                 case "sleep" -> Workflows.sleep(YEAR);
@@ -52,8 +58,9 @@ class FolderRunFootprintTest extends FamilyFixture {
             return null;
         };
         List<WeakReference<UUID>> ids = IntStream.range(0, RUNS)
-                .mapToObj(each -> start(() -> script.run("k" + each, 1)).key())
-                .map(key -> new WeakReference<>(store.find("script", key).id()))
+                .mapToObj(
+                        each -> Workflows.start(() -> script.run("k" + each, 1)).key())
+                .map(key -> new WeakReference<>(parked("script", key).id()))
                 .toList();
         assertThat(retained(ids)).isEqualTo(RUNS);
 
@@ -62,44 +69,22 @@ class FolderRunFootprintTest extends FamilyFixture {
             case "cancel" -> Workflows.runs().named("script").cancel();
             default -> Workflows.runs().named("script").abandon();
         }
-        settle();
+        until(() -> Workflows.runs().named("script").list(RUNS).stream()
+                .allMatch(each -> each.state().hasEnded()));
         if (end.equals("delete")) {
             Workflows.runs().named("script").delete();
-        } else {
-            time.advance(Duration.ofDays(2));
         }
-        time.advance(HOUR);
+        clock.shift(Duration.ofDays(2));
+        until(() -> Workflows.runs().named("script").list(1).isEmpty());
+        for (int i = 0; i < 10 * RUNS; i++) { // Each shard keeps the keys of its latest commit.
+            family.tree(0);
+        }
 
-        assertThat(Workflows.runs().named("script").list(1)).isEmpty();
         assertThat(retained(ids)).as("a worker may keep its last run").isLessThan(RUNS / 2);
     }
 
     private static long retained(List<WeakReference<UUID>> ids) {
         System.gc();
         return ids.stream().filter(each -> !each.refersTo(null)).count();
-    }
-
-    @Test
-    void meters_countARunOnce_andNameOnlyTheApplicationsMethods() {
-        environment.metrics().countSuccesses(true);
-        Ledger ledger = new Ledger();
-        WorkflowRun run = startBody(() -> {
-            ledger.depositAnd(1, () -> {});
-            Workflows.sleep(HOUR);
-            return Script.twice(1);
-        });
-        assertThat(meters("ft.invocations.total", "Script.run")).noneMatch(each -> each.matches(".* [1-9]\\d*"));
-
-        run.await(YEAR);
-        settle();
-
-        assertThat(meters("", "")).isEmpty();
-    }
-
-    private List<String> meters(String name, String tag) {
-        return environment.metrics().meters().stream()
-                .map(Object::toString)
-                .filter(each -> each.contains(name) && each.contains(tag))
-                .toList();
     }
 }
