@@ -51,7 +51,7 @@ selected() {
 one_thread="$(selected RetryBenchmark FallbackBenchmark RetryFallbackBenchmark BreakerBenchmark \
     BreakerRecordingBenchmark BulkheadBenchmark RateLimitBenchmark TimeoutBenchmark StackBenchmark \
     StageStackBenchmark DisabledBenchmark CountedBenchmark ManyRetriesBenchmark ManyStacksBenchmark \
-    KeyedLimitBenchmark OptionBenchmark RetryFailingBenchmark || true)"
+    KeyedLimitBenchmark TenantLimitBenchmark OptionBenchmark RetryFailingBenchmark || true)"
 read -r -a options <<< "${REKNIT_BENCH_OPTIONS:-}"
 two_threads="$(selected RetryBenchmark FallbackBenchmark BreakerBenchmark BulkheadBenchmark \
     RateLimitBenchmark TimeoutBenchmark StackBenchmark CountedBenchmark ManyStacksBenchmark || true)"

@@ -24,6 +24,7 @@
         <module>../../faults/soak</module>
         <module>../../frameworks/starter</module>
         <module>../../faults/stops</module>
+        <module>../../faults/tenants</module>
         <module>../../foreign/suites</module>
         <module>../../weaving/toolchain</module>
         <module>../../../samples/mirror-sync</module>

@@ -20,5 +20,11 @@ public enum BreakerScope {
      * <p>Limits and locks drop only idle keys. A breaker keeps the 10,000 keys that are used most, and beyond those the
      * keys of open breakers until their {@link CircuitBreaker#delay()} is over. An evicted breaker starts again closed.
      */
-    KEY
+    KEY,
+
+    /**
+     * The calls of the method for one {@link Tenant}. A call without a tenant is rejected by
+     * {@link RefusedCallException}. Tenants are dropped like the keys of {@link #KEY}.
+     */
+    TENANT
 }

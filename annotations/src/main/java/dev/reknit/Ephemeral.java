@@ -14,6 +14,9 @@ import java.lang.annotation.Target;
  * <p>On a {@code transient} field, it declares that a recovery may leave the field unset, so that neither the build nor
  * verification reports that.
  *
+ * <p>On a static {@code ScopedValue}, it declares that the code works without the value. Reknit then leaves the value
+ * on the caller's thread, and a workflow may read it.
+ *
  * <p>On a class or interface, it declares that the objects of that type and of its subtypes are never state, wherever
  * they are held. Their changes are not rolled back, and cause no conflict between threads. Such a class cannot have
  * {@link Checkpointed}, {@link Journaled} or {@link Atomic}. A durable object holds it in a final field that its

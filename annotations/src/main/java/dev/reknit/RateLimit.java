@@ -77,8 +77,14 @@ public @interface RateLimit {
      */
     String name() default "";
 
-    /** Selects the calls that share one limit. Example: {@code KEY} for a limit per tenant. */
+    /** Selects the calls that share one limit. Example: {@code TENANT} for a limit for each tenant. */
     BreakerScope scope() default BreakerScope.METHOD;
+
+    /**
+     * With the scope {@code TENANT}, replaces {@link #value} for some tenants. Example: {@code "acme=500, globex=5"}.
+     * Usually given by a setting.
+     */
+    String tenantValues() default "";
 
     /**
      * The maximum number of keys or objects whose used permits are tracked at one time; 1 or more. A key is dropped

@@ -171,7 +171,11 @@ final class WeavingTransformer implements ClassFileTransformer {
             Predicate<String> parents,
             @Nullable ProtectionDomain domain) {
         Weaver weaver = appLoader.weaver();
-        if (weaver.mayConcern(raw, parents, appLoader.near(domain))) {
+        boolean mayConcern = weaver.mayConcern(raw, parents, appLoader.near(domain));
+        if (raw.mayHaveMain()) {
+            appLoader.index().contextFields().noteApplication(name);
+        }
+        if (mayConcern) {
             return false;
         }
         appLoader.index().recordUnannotated(name);

@@ -159,6 +159,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
             Map<String, byte[]> skipped = folder == null ? Map.of() : skippedIn(folder);
             skipped.forEach(this::add); // The skipped classes join the names and the survey like all others.
             toSurvey.forEach(pending::add);
+            toSurvey.forEach(index.contextFields()::survey);
             toSurvey.clear();
             pending.finish();
             survey = null;

@@ -8,6 +8,7 @@ import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.rewrite.ChainedVisitor;
 import dev.reknit.weaver.rewrite.ClassRewriter;
+import dev.reknit.weaver.rewrite.ContextRewriter;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.track.HelperRewriter;
 import dev.reknit.weaver.track.TrackedNest;
@@ -203,10 +204,12 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         }
         boolean isHelper = weaver.isHelper(model, nest);
         boolean servesWorkflows = weaver.servesWorkflows(new RawClassFile(classFile));
-        if (nest == null && plan.isEmpty() && !isHelper && !servesWorkflows) {
+        ContextRewriter context = ContextRewriter.of(plan, classFile, index);
+        if (nest == null && plan.isEmpty() && !isHelper && !servesWorkflows && context == null) {
             return null;
         }
-        return new Rewrite(classFile, plan, nest, isHelper, servesWorkflows ? weaver.knownSteps() : null, index);
+        return new Rewrite(
+                classFile, plan, nest, isHelper, servesWorkflows ? weaver.knownSteps() : null, context, index);
     }
 
     private static byte @Nullable [] read(ClassFileLocator classFiles, String name) {
@@ -257,11 +260,13 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             @Nullable TrackedNest nest,
             boolean isHelper,
             @Nullable Set<String> steps,
+            @Nullable ContextRewriter context,
             ClassIndex index)
             implements ChainedVisitor {
         @Override
         public ClassVisitor before(ClassVisitor next) {
-            ClassVisitor afterHelpers = steps == null ? next : WorkflowRewriter.before(next, plan.type(), index, steps);
+            ClassVisitor last = context == null ? next : context.before(next);
+            ClassVisitor afterHelpers = steps == null ? last : WorkflowRewriter.before(last, plan.type(), index, steps);
             ClassVisitor afterPolicies = isHelper ? new HelperRewriter(afterHelpers) : afterHelpers;
             if (nest == null && plan.isEmpty()) {
                 return afterPolicies;

@@ -11,6 +11,7 @@ import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.rewrite.ClassRewriter;
+import dev.reknit.weaver.rewrite.ContextRewriter;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.select.Configured;
 import dev.reknit.weaver.select.Durability;
@@ -49,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  *       objects cannot be saved.
  *   <li>{@link TrackingRewriter} and {@link ClassRewriter} change the bytecode.
  *   <li>{@link HelperRewriter} makes a helper read the time and random values through the journal.
- *   <li>{@link WorkflowRewriter} makes a last pass over a class that may take part in workflows.
+ *   <li>{@link WorkflowRewriter} makes a pass over a class that may take part in workflows.
+ *   <li>{@link ContextRewriter} declares the scoped values and the tenant to the runtime.
  *   <li>{@link Reports} and {@link TrackingFindings} describe the result.
  * </ol>
  *
@@ -143,6 +145,7 @@ public final class Weaver {
     /** Like the other {@code mayConcern} methods, but for a caller that has already scanned the class file. */
     public boolean mayConcern(RawClassFile raw, Predicate<String> passesOn, ClassIndex.ClassFiles near) {
         return Prefilter.of(raw).mayHaveAnnotations(passesOn)
+                || raw.mayHaveScopedValue()
                 || rules.mayConcern(raw.bytes(), near)
                 || servesWorkflows(raw)
                 || mayNeedTracking(raw, near);
@@ -211,6 +214,10 @@ public final class Weaver {
         if (servesWorkflows(new RawClassFile(classFile))) {
             byte[] rewritten = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index, knownSteps());
             woven = rewritten == null ? woven : rewritten;
+        }
+        ContextRewriter context = ContextRewriter.of(plan, classFile, index);
+        if (context != null) {
+            woven = context.rewrite(woven == null ? classFile : woven);
         }
         return new WeaveResult(woven, /* alreadyWoven= */ false, report(plan, classFile, nest, index));
     }

@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Lists, shows and operates the runs of workflows. FOLDER may also be a process id.",
-            "Without a KEY, an action changes all runs that NAME, --state, --since and --key-contains select.",
+            "Without a KEY, an action changes all runs that NAME, --state, --since, --tenant and --key-contains select.",
             "Changes need a running application or the URL of a shared store. Exits with 1 if it prints a blocked run."
         })
 public final class RunsCommand implements Callable<Integer> {
@@ -140,6 +140,9 @@ public final class RunsCommand implements Callable<Integer> {
             paramLabel = "INSTANT",
             description = "Omits the runs that have changed after this time, from which --since then counts.")
     private @Nullable Instant asOf;
+
+    @Option(names = "--tenant", paramLabel = "TENANT", description = "Selects the runs of this tenant.")
+    private @Nullable String tenant;
 
     @Option(names = "--ignore-case", description = "Lets --key-contains ignore upper and lower case.")
     private boolean ignoresCase;
@@ -236,8 +239,8 @@ public final class RunsCommand implements Callable<Integer> {
             case SHOW -> require(key != null, "show needs the NAME and KEY of a run");
             case MESSAGES ->
                 require(
-                        state == null && since == null && asOf == null,
-                        "messages takes no --state, --since or --as-of");
+                        state == null && since == null && asOf == null && tenant == null,
+                        "messages takes no --state, --since, --as-of or --tenant");
             case SEND ->
                 require(
                         !item.isEmpty() && value != null && !value.isNull,
@@ -250,9 +253,9 @@ public final class RunsCommand implements Callable<Integer> {
                         word(action) + " needs the NAME and KEY of a run, or --state to change many");
         }
         require(
-                (state == null && since == null && asOf == null && keyPart.isEmpty())
+                (state == null && since == null && asOf == null && tenant == null && keyPart.isEmpty())
                         || (key == null && action != Action.PAUSE && action != Action.RESUME),
-                "--state, --since, --as-of and --key-contains select many runs, so they cannot be combined with a KEY,"
+                "--state, --since, --as-of, --tenant and --key-contains select many runs, so they cannot be combined with a KEY,"
                         + " pause or resume");
         boolean takesValue = action == Action.SEND || action == Action.COMPLETE;
         require(item.isEmpty() || takesValue || action == Action.DISCARD, word(action) + " takes nothing after KEY");
@@ -267,6 +270,7 @@ public final class RunsCommand implements Callable<Integer> {
         require(!force || key != null, "--force confirms the retry of one run, so it needs a NAME and KEY");
         require(withoutPatch == null || action == Action.LIST, "--without-patch applies only to list");
         require(name == null || !name.isEmpty(), "NAME is empty; omit it to select all workflows");
+        require(tenant == null || !tenant.isEmpty(), "--tenant is empty; omit it to select all tenants");
         require(storeName == null || isProcess, "--store applies only to a process; append #NAME to a URL");
     }
 
@@ -287,7 +291,16 @@ public final class RunsCommand implements Callable<Integer> {
     private Query query() {
         long until = asOf == null ? Long.MAX_VALUE : asOf.toEpochMilli();
         return new Query(
-                Objects.requireNonNullElse(name, ""), state, keyPart, earliest, false, false, null, until, ignoresCase);
+                Objects.requireNonNullElse(name, ""),
+                state,
+                keyPart,
+                earliest,
+                false,
+                false,
+                null,
+                until,
+                ignoresCase,
+                Objects.requireNonNullElse(tenant, ""));
     }
 
     private void require(boolean condition, String message) {
@@ -369,6 +382,11 @@ public final class RunsCommand implements Callable<Integer> {
     }
 
     private int changeAll(WorkflowsMXBean runs) {
+        if (tenant != null
+                && runs.search(query(), 1).stream()
+                        .anyMatch(each -> !each.run().tenant().equals(tenant))) {
+            throw new CannotException("The process runs a release that knows no tenants. Pass the store instead.");
+        }
         List<Run> risky = action == Action.RETRY ? runs.needingForce(query()) : List.of();
         Changes changes = runs.applyToAll(WorkflowsMXBean.Action.valueOf(action.name()), query());
         long changed = changes.changed();
@@ -513,6 +531,9 @@ public final class RunsCommand implements Callable<Integer> {
             out.println(Json.of(all));
         } else {
             out.println(headline(report.summary(), mask));
+            if (!run.tenant().isEmpty()) {
+                out.println("Tenant: " + Texts.plain(run.tenant()));
+            }
             children.forEach(each -> out.println("Awaited child: " + headline(each, mask)));
             if (published != null) {
                 out.println("Published: " + Texts.plain(published));

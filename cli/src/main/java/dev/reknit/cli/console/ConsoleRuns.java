@@ -99,7 +99,16 @@ final class ConsoleRuns {
                         "");
         long since = hours > 0 ? asOf - TimeUnit.HOURS.toMillis(hours) : 0;
         return new RunReader.Query(
-                query.text("workflow"), state, query.text("search").strip(), since, retrying, true, after, asOf, true);
+                        query.text("workflow"),
+                        state,
+                        query.text("search").strip(),
+                        since,
+                        retrying,
+                        true,
+                        after,
+                        asOf,
+                        true)
+                .ofTenant(query.text("tenant").strip());
     }
 
     /** Returns the command that selects the same runs as a query; null unless they are blocked or have failed. */
@@ -112,6 +121,7 @@ final class ConsoleRuns {
                 + (of.since() > 0 ? " --since=" + TimeUnit.MILLISECONDS.toHours(of.until() - of.since()) + "h" : "")
                 + " --as-of=" + Instant.ofEpochMilli(of.until())
                 + (of.keyPart().isEmpty() ? "" : " --ignore-case " + Remedies.quoted("--key-contains=" + of.keyPart()))
+                + (of.tenant().isEmpty() ? "" : " " + Remedies.quoted("--tenant=" + of.tenant()))
                 + Remedies.arguments(of.name().isEmpty() ? List.of() : List.of(of.name()));
     }
 
@@ -145,6 +155,7 @@ final class ConsoleRuns {
         return new ConsoleJson()
                 .verbatim("name", run.name())
                 .verbatim("key", run.key())
+                .verbatim("tenant", run.tenant())
                 .with("version", run.version())
                 .with("state", run.state())
                 .with("activity", summary.activity())

@@ -211,7 +211,8 @@ public final class SavedRuns implements RunReader {
                 row.number("epoch"),
                 (int) row.number("claims"),
                 Boolean.parseBoolean(row.text("cancelled")),
-                row.text("reason"));
+                row.text("reason"),
+                row.has("tenant") ? row.text("tenant") : "");
     }
 
     private static StoredRecord record(Fields row) {

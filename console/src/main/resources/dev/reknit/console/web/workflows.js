@@ -29,7 +29,8 @@ export function Workflows({status, parameters}) {
   return h(Runs, {key: JSON.stringify([parameters.name, parameters.key]), status, parameters: {store: status.workflowStores[0], ...parameters}});
 }
 
-const selectionIn = ({store, workflow, state, hours, search}) => ({store, workflow, state, hours, search});
+const selectionIn = ({store, workflow, state, hours, search, tenant}) =>
+  ({store, workflow, state, hours, search, tenant});
 
 function Runs({status, parameters}) {
   const {store, name, key} = parameters;
@@ -69,7 +70,8 @@ function counts(all, store) {
 
 function filters(stores, all, selection, reload) {
   const apply = ({elements}, change) => {
-    const target = href('workflows', {...selection, search: elements.search.value.trim() || null, ...change});
+    const typed = {search: elements.search.value.trim() || null, tenant: elements.tenant.value.trim() || null};
+    const target = href('workflows', {...selection, ...typed, ...change});
     if (target === location.hash) reload();
     location.hash = target;
   };
@@ -88,6 +90,7 @@ function filters(stores, all, selection, reload) {
     choice('State', 'state', ['', ...STATES, 'RETRYING'].map(each => [each, words(each) || 'All states'])),
     choice('Changed', 'hours', Object.entries(PERIODS)),
     textBox('search', 'Key contains', selection.search),
+    textBox('tenant', 'Tenant', selection.tenant),
     button('Search'));
 }
 
@@ -99,6 +102,7 @@ function listing({runs, hasMore, readAt, retryAll, caveat}, selection, isLaterPa
       'Key': ({name, key}) =>
         a({class: 'key', href: href('workflows', {store, name, key})}, key.trim() ? key : '(blank)'),
       'Workflow': each => each.name,
+      ...(runs.some(each => each.tenant) && {'Tenant': each => each.tenant}),
       '>Version': each => each.version,
       'State': stateBadge,
       'Started': each => when(each.created),
@@ -141,7 +145,8 @@ function timeline({run, records, omitted, remedies, caveat, unread, unreadCount,
   const step = each => each.kind === 'BLOCK' ? '' : isUndo(each) ? `${each.name} (undo)` : each.name;
   const traces = rows.filter(each => each.trace);
   return [
-    note(stateBadge(run), ` ${run.detail} · version ${run.version}`, run.due && [' · due ', when(run.due)]),
+    note(stateBadge(run), ` ${run.detail} · version ${run.version}`, run.tenant && ` · tenant ${run.tenant}`,
+      run.due && [' · due ', when(run.due)]),
     caveat && remedies.length > 0 && alert(caveat),
     remedies.map(each => h(Remedy, {...each, key: each.head + each.tail})),
     awaited.map(({name, key, ...child}) => note('Awaited child: ',

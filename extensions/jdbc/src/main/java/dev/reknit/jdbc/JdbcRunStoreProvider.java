@@ -9,6 +9,7 @@ import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.jdbc.workflow.CopiedRuns;
 import dev.reknit.jdbc.workflow.PostgresRunStore;
+import dev.reknit.jdbc.workflow.TenantRows;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
@@ -54,6 +55,9 @@ public final class JdbcRunStoreProvider implements RunStoreProvider, RunStoreLoc
                     shared.name(),
                     UUID.randomUUID()));
             upgradeIndex(database);
+            if (database.mayCreate()) {
+                database.execute((connection, again) -> TenantRows.tryToAddColumn(connection));
+            }
             UUID id = Objects.requireNonNull(find(database, shared.name()));
             return new PostgresRunStore(
                     database, id, shared.lease(), shared.settings().keys());

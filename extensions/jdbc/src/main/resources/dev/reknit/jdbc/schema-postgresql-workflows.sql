@@ -7,7 +7,10 @@ create table if not exists reknit_run_store (
     paused boolean not null
 );
 
--- Runs, with their owner and fencing token.
+-- The table of earlier releases lacks this column.
+alter table if exists reknit_run add column if not exists tenant varchar collate "C" not null default '';
+
+-- Runs, with their owner and fencing token. A run that has a tenant has its version negated.
 create table if not exists reknit_run (
     store uuid not null,
     name varchar collate "C" not null,
@@ -24,10 +27,12 @@ create table if not exists reknit_run (
     reason varchar not null,
     owner varchar not null,
     ticket bigint not null,
+    tenant varchar collate "C" not null default '',
     unique (name, key, store)
 );
 create index if not exists reknit_run_due on reknit_run (store, name, version, due) where state in ('RUNNING', 'WAITING', 'UNDOING');
 create index if not exists reknit_run_ended on reknit_run (store, due) where state in ('DONE', 'FAILED', 'CANCELLED');
+create index if not exists reknit_run_tenant on reknit_run (store, name, version, tenant, due) where version < 0 and state in ('RUNNING', 'WAITING', 'UNDOING');
 -- Earlier releases have this index in place of reknit_run_due.
 drop index if exists reknit_run_active;
 

@@ -25,6 +25,14 @@ public interface RunSelection {
     /** Selects the runs whose latest record is not older than a time. */
     RunSelection changedSince(Instant time);
 
+    /**
+     * Selects the runs of a {@linkplain dev.reknit.Tenant tenant}. Without this call, a caller that has a tenant selects
+     * only the runs of that tenant.
+     */
+    default RunSelection ofTenant(String tenant) {
+        throw new UnsupportedOperationException("ofTenant");
+    }
+
     /** Returns the most recently started runs, newest first. */
     List<WorkflowRun> list(int limit);
 

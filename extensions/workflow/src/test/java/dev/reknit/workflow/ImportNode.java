@@ -9,14 +9,11 @@ import dev.reknit.workflow.internal.history.MapRecords;
 import dev.reknit.workflow.internal.store.RunStore;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** A process whose one run maps many items, and then waits for a message. */
 public final class ImportNode {
     static final int CONCURRENCY = 16;
-
-    private static final AtomicInteger FUNCTION_CALLS = new AtomicInteger();
 
     private ImportNode() {}
 
@@ -27,6 +24,8 @@ public final class ImportNode {
         if (System.in.read() < 0) {
             System.exit(1);
         }
+        Workflows.send("import", "k", "approval", true);
+        System.out.println("> sum " + run.await(Duration.ofMinutes(1)));
         RunStore store = Engines.stores().get("default");
         List<Integer> stored = MapRecords.expand(store.history(store.find("import", "k")).stream())
                 .filter(each -> each.name().equals("load"))
@@ -34,17 +33,11 @@ public final class ImportNode {
                 .toList();
         System.out.println("> stored " + stored.size() + " of "
                 + stored.stream().distinct().count());
-        Workflows.send("import", "k", "approval", true);
-        System.out.println("> sum " + run.await(Duration.ofMinutes(1)) + " after " + FUNCTION_CALLS + " calls");
     }
 
     @Workflow(name = "import")
     static long importAll(@Key String key, int size) {
-        FUNCTION_CALLS.set(0);
-        List<Integer> lengths = Workflows.map(IntStream.range(0, size).boxed().toList(), CONCURRENCY, each -> {
-            FUNCTION_CALLS.incrementAndGet();
-            return load(each);
-        });
+        List<Integer> lengths = Workflows.map(IntStream.range(0, size).boxed().toList(), CONCURRENCY, ImportNode::load);
         announce();
         Workflows.receive("approval", Boolean.class, Duration.ofDays(9)).orElseThrow();
         return lengths.stream().mapToLong(each -> each).sum();

@@ -17,16 +17,14 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /** Steps for the items of maps, which log their calls. */
 final class Importer {
-    static final AtomicInteger FUNCTION_CALLS = new AtomicInteger();
-
     final Queue<String> calls = new ConcurrentLinkedQueue<>();
     final Map<String, Set<String>> keys = new ConcurrentHashMap<>();
+    private final Queue<Integer> collected = new ConcurrentLinkedQueue<>();
     final Queue<Object> stampsOfReplays = new ConcurrentLinkedQueue<>();
 
     /** Runs in each attempt of a step, with its item. */
@@ -40,12 +38,21 @@ final class Importer {
 
     @Workflow(name = "squares")
     int sumOfSquares(@Key String key, int size) {
-        List<Integer> squares = Workflows.map(range(size), 4, each -> {
-            FUNCTION_CALLS.incrementAndGet();
-            return square(each);
-        });
+        List<Integer> squares = Workflows.map(range(size), 4, this::square);
         Workflows.sleep(Family.HOUR);
         return squares.stream().mapToInt(each -> each).sum();
+    }
+
+    @Workflow(name = "collect")
+    String collect(@Key String key) {
+        collected.clear();
+        Workflows.forEach(range(3), 1, each -> collected.add(square(each)));
+        Workflows.sleep(Family.HOUR);
+        return collected.toString();
+    }
+
+    List<Workflows.ItemFunction<Integer, Integer, RuntimeException>> functions() {
+        return List.of(this::square, each -> square(each) + 1);
     }
 
     @Workflow(name = "stamps")

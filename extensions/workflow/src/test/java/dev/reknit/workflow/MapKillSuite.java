@@ -54,9 +54,8 @@ public abstract class MapKillSuite {
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();
 
+        assertThat(readUntil(each -> each.startsWith("> sum"))).isEqualTo("> sum " + (ITEMS - 1L) * ITEMS / 2);
         assertThat(readUntil(each -> each.startsWith("> stored"))).isEqualTo("> stored " + ITEMS + " of " + ITEMS);
-        assertThat(readUntil(each -> each.startsWith("> sum")))
-                .isEqualTo("> sum " + (ITEMS - 1L) * ITEMS / 2 + " after 1 calls");
         assertThat(loaded.cardinality()).isEqualTo(ITEMS);
         assertThat(attempts).isLessThanOrEqualTo(ITEMS + 3 * ImportNode.CONCURRENCY);
     }

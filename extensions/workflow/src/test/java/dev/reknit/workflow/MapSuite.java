@@ -5,8 +5,10 @@ import static dev.reknit.workflow.Importer.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.journal.WorkflowHooks;
 import dev.reknit.workflow.Family.SoldOut;
 import dev.reknit.workflow.internal.store.Hooks;
+import dev.reknit.workflow.internal.store.WorkflowCode;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import java.io.IOException;
 import java.time.Duration;
@@ -89,14 +91,28 @@ public abstract class MapSuite extends FamilyFixture {
     }
 
     @Test
-    public void replayAfterAWait_callsTheFunctionForOneItemOnly() {
+    public void replayAfterAWait_omitsOnlyTheCallsOfAReferenceToAStep() {
         Workflows.serve(importer);
-        WorkflowRun run = start(() -> importer.sumOfSquares("k", 300));
-        Importer.FUNCTION_CALLS.set(0);
 
-        assertThat(run.await(HOUR.multipliedBy(2))).isEqualTo(299 * 300 * 599 / 6);
-        assertThat(Importer.FUNCTION_CALLS).hasValue(1);
+        assertThat(start(() -> importer.sumOfSquares("k", 300)).await(HOUR.multipliedBy(2)))
+                .isEqualTo(299 * 300 * 599 / 6);
         assertThat(importer.calls).hasSize(300);
+        assertThat(start(() -> importer.collect("k")).await(HOUR.multipliedBy(2)))
+                .isEqualTo("[0, 1, 4]");
+        assertThat(importer.functions().stream().map(WorkflowHooks::isStepReference))
+                .containsExactly(true, false);
+    }
+
+    @Test
+    public void changesToASharedArgument_areReplayed_ifOneItemRunsAtATime() {
+        WorkflowRun run = startBody(() -> {
+            Parcel shared = new Parcel();
+            Workflows.forEach(range(3), 1, _ -> importer.label(shared));
+            Workflows.sleep(HOUR);
+            return shared.articles.toString();
+        });
+
+        assertThat(run.await(HOUR.multipliedBy(2))).isEqualTo("[label, label, label]");
     }
 
     // ---- Failures
@@ -199,7 +215,12 @@ public abstract class MapSuite extends FamilyFixture {
         assertThat(run.state()).isEqualTo(RunState.BLOCKED);
         assertThat(run.reason()).contains("charge", "index 1 of a map");
 
-        run.complete("charge", "by hand");
+        assertThatThrownBy(() -> run.complete("charge:0", "by hand")).hasMessageContaining("charge:1");
+        assertThat(events.valuesOf(WorkflowCode.WORKFLOW_BLOCKED).get("fix"))
+                .asString()
+                .contains("charge:1");
+
+        run.complete("charge:1", "by hand");
 
         assertThat(run.await(HOUR)).isEqualTo(List.of("receipt 0", "by hand", "receipt 2"));
         assertThat(importer.calls).containsExactly("charge 0", "charge 1", "charge 2");

@@ -2,6 +2,7 @@ package dev.reknit.runtime;
 
 import dev.reknit.runtime.Tracing.Span;
 import dev.reknit.runtime.Tracing.Spans;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.Site;
 import java.time.Instant;
 import java.util.concurrent.CancellationException;
@@ -14,6 +15,7 @@ final class CallTrace {
     private final Environment environment;
     private final Subscription subscription;
     private final Site site;
+    private final String tenant = Contexts.tenant();
     private final Tracing.Parent caller;
     private final long beganNanos;
 
@@ -123,6 +125,9 @@ final class CallTrace {
     private Span open(Tracing.Parent parent, String suffix, long nanos) {
         Span span = parent.child(withoutParameters(site.toString()) + suffix, at(nanos));
         span.set(FUNCTION, site.owner().getName() + "." + withoutParameters(site.member()));
+        if (!tenant.isEmpty()) {
+            span.set("reknit.tenant", tenant);
+        }
         return span;
     }
 

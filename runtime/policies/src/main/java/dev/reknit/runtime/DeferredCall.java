@@ -2,6 +2,8 @@ package dev.reknit.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.reknit.runtime.context.ContextCarrier.Captured;
+import dev.reknit.runtime.context.Contexts;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -40,7 +42,13 @@ record DeferredCall(
 
     @SuppressWarnings("unchecked") // The adapter was selected by the declared result type.
     private <T> T defer(DeferredResult<T> of) {
-        return of.defer((DeferredResult.Call<T>) this);
+        return of.defer(withContext((DeferredResult.Call<T>) this));
+    }
+
+    /** Lets each subscription see the tenant and the scoped values that this thread has now. */
+    static <T> DeferredResult.Call<T> withContext(DeferredResult.Call<T> call) {
+        Captured declared = Contexts.captureDeclared();
+        return declared == null ? call : new CallWithContext<>(call, declared);
     }
 
     @Override

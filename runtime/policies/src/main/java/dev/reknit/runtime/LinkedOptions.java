@@ -5,6 +5,7 @@ import dev.reknit.CircuitBreaker;
 import dev.reknit.RateLimitException;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.annotation.Annotation;
@@ -84,6 +85,9 @@ final class LinkedOptions {
                         ? breaker.scope()
                         : BreakerScope.METHOD;
                 scope = known;
+            }
+            if (known == BreakerScope.TENANT) {
+                return Contexts.tenant().hashCode();
             }
             if (known == BreakerScope.KEY) {
                 return Objects.hashCode(key);

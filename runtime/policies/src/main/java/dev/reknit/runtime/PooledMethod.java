@@ -200,7 +200,7 @@ public final class PooledMethod implements Guarded {
      * attempt's result, and {@code rest}, which finds the work that continues after a value.
      */
     private <T> T deferWith(DeferredResult<T> adapter, Supplier<Call> calls) {
-        return adapter.defer(new DeferredResult.Call<T>() {
+        return adapter.defer(DeferredCall.withContext(new DeferredResult.Call<T>() {
             @Override
             public CompletableFuture<@Nullable Object> make(Function<? super T, ? extends CompletionStage<?>> work) {
                 return make(work, value -> null);
@@ -215,7 +215,7 @@ public final class PooledMethod implements Guarded {
                 return new DeferredCall(chain, adapter, call.self(), call.arguments(), call)
                         .make((Function<Object, ? extends CompletionStage<?>>) work, rest);
             }
-        });
+        }));
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.reknit.FaultToleranceException;
 import dev.reknit.RateLimitException;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
+import dev.reknit.runtime.context.Tenants;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.input.Inputs;
 import dev.reknit.runtime.internal.ContainerTransactions;
@@ -86,6 +87,8 @@ public final class Run {
 
     /** The stages of an asynchronous call; null until one is needed. */
     private @Nullable AttemptStages stages;
+
+    private @Nullable String tenant;
 
     // ---- events and meters
 
@@ -697,6 +700,14 @@ public final class Run {
     public @Nullable Object key() {
         int parameter = method().keyParameter();
         return parameter < 0 ? null : arguments[parameter];
+    }
+
+    /** Returns the caller's tenant, or rejects the call in the name of a policy. The first call needs that context. */
+    @Internal
+    public String tenant(Object policy) {
+        String known = tenant != null ? tenant : Tenants.require(policy);
+        tenant = known;
+        return known;
     }
 
     /** Returns the environment, with the clock, randomness and listeners. */

@@ -46,6 +46,7 @@ public final class ClassIndex {
     private final Map<String, Origin> origins = new ConcurrentHashMap<>();
     private final Map<String, Integer> otherFormats = new ConcurrentHashMap<>();
     private final ComposedAnnotations composedAnnotations = new ComposedAnnotations(this);
+    private final ContextFields contextFields = new ContextFields(this);
     private final EphemeralTypes ephemerals;
     private final NamedConstants constants;
     private volatile @Nullable Set<String> inPlace;
@@ -155,6 +156,11 @@ public final class ClassIndex {
     /** Returns the declarations of what is not state. */
     public EphemeralTypes ephemerals() {
         return ephemerals;
+    }
+
+    /** Returns the fields whose values follow a call. */
+    public ContextFields contextFields() {
+        return contextFields;
     }
 
     /** As {@link ClassModelReader#whole}, with those declarations applied to the fields. */

@@ -132,6 +132,7 @@ public final class RawClassFile {
     private boolean hasMain;
     private boolean hasLoadClass;
     private boolean hasRecord;
+    private boolean hasScopedValue;
 
     /** Creates a view of the bytes. */
     public RawClassFile(byte[] bytes) {
@@ -197,6 +198,11 @@ public final class RawClassFile {
         return positions != null ? hasRecord : hasTextBeginning(RECORD);
     }
 
+    /** Whether the class may declare or use a field of the type {@code ScopedValue}. */
+    public boolean mayHaveScopedValue() {
+        return positions != null ? hasScopedValue : hasTextBeginning(ContextFields.SCOPED_VALUE);
+    }
+
     /**
      * Returns whether a text starts with a prefix, like {@link #hasTextBeginning(String)}. The scan stops at a match.
      * If it reaches the end of the pool instead, it returns false and caches the offsets that the other queries need,
@@ -247,6 +253,8 @@ public final class RawClassFile {
             hasLoadClass |= matches(characters, LOAD_CLASS);
         } else if (length == RECORD.length()) {
             hasRecord |= matches(characters, RECORD);
+        } else if (length == ContextFields.SCOPED_VALUE.length()) {
+            hasScopedValue |= matches(characters, ContextFields.SCOPED_VALUE);
         }
     }
 

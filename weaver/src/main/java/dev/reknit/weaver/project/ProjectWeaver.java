@@ -89,6 +89,7 @@ public final class ProjectWeaver {
     private WovenProject run(ClassPath classPath) throws IOException {
         addToReport(Configured.unmatchedEphemerals(index));
         survey();
+        classes.keySet().stream().filter(filter::matches).map(classes::get).forEach(index.contextFields()::survey);
         classes.forEach((file, content) -> {
             if (filter.matches(file)) {
                 weaveClass(file, content);

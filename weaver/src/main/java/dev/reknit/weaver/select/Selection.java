@@ -12,6 +12,7 @@ import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.TenantFields;
 import dev.reknit.weaver.check.policy.ReadOnceTypes;
 import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.check.replay.JournalChoice;
@@ -138,6 +139,7 @@ public final class Selection {
         checkStateGaps();
         problems.addAll(UnprefixedAttributes.warnings(plan(), index));
         problems.addAll(InterfaceMethods.warnings(type, index));
+        problems.addAll(TenantFields.errors(type, index));
         if (hints) {
             problems.addAll(NestedRetries.warnings(type, methods, index));
             problems.addAll(SharedPolicies.warnings(type, methods, index));

@@ -22,10 +22,11 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last pass over one of the {@link WorkflowClasses}. It makes three independent changes:
+ * A pass over one of the {@link WorkflowClasses}. It makes four independent changes:
  *
  * <ul>
  *   <li>The receiver of each call of a step goes through the runtime, which replaces a mock.
+ *   <li>The function of a map is noted if it is a reference to a step, which a replay need not call.
  *   <li>The constructor of a record keeps the order of the sets and maps that it copies. The order of the JDK's copies
  *       differs between runs of the JVM, so a replayed workflow would iterate differently.
  *   <li>The {@link ConstantPatches} of workflows are added as a constant.
@@ -189,6 +190,28 @@ public final class WorkflowRewriter extends ClassVisitor {
                 replaceReceiver(captured[0].getInternalName(), new Type[0]);
             }
             super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
+            if (descriptor.contains(")Ldev/reknit/workflow/Workflows$Item")
+                    && arguments.length > 1
+                    && arguments[1] instanceof Handle target
+                    && isDeclaredStep(target)) {
+                super.visitInsn(Opcodes.DUP);
+                super.visitMethodInsn(
+                        Opcodes.INVOKESTATIC,
+                        Marks.WORKFLOW_HOOKS,
+                        "noteStepReference",
+                        "(Ljava/lang/Object;)V",
+                        false);
+                extraStack = 1;
+                changed = true;
+            }
+        }
+
+        private boolean isDeclaredStep(Handle target) {
+            ClassModel owner = index.find(target.getOwner()).orElse(null);
+            return owner != null
+                    && owner.method(target.getName(), target.getDesc())
+                            .map(each -> new RecordedMethods(owner, index).step(each))
+                            .isPresent();
         }
 
         /**

@@ -111,13 +111,13 @@ class ReplayedEffectsBuildTest {
             CancelsAll | calls RunSelection.cancel in its body
             KeyInMap | calls Workflows.stepKey in its body
             SleepInMap | calls Workflows.sleep in the function of a map
-            Takes | calls take, whose changes a crash would repeat; annotate reserve with @Atomic
-            GivesByHelper | calls give, whose changes a crash would repeat
-            UndoGives | calls give, whose changes a crash would repeat; annotate release with @Atomic
-            FromField | passes the field mails to the step greet
-            FromConstant | passes the field MAILS to the step greet
-            FromGetter | passes the field mails to the step greet
-            ThroughHelper | passes the field mails to the step greet
+            Takes | calls take, which a crash would repeat; annotate reserve with @Atomic
+            GivesByHelper | calls give, which a crash would repeat
+            UndoGives | calls give, which a crash would repeat; annotate release with @Atomic
+            FromField | passes the field mails of FromField to the step greet
+            FromConstant | passes the field MAILS of Services to the step greet
+            FromGetter | passes the field mails of Services to the step greet
+            ThroughHelper | passes the field mails of ThroughHelper to the step greet
             """)
     void repeatedEffect_failsTheBuild(String type, String text) {
         assertThat(problems(type))

@@ -78,7 +78,7 @@ public final class CopiedRuns implements RunStoreLocator.Copy {
     }
 
     private void readRuns(Connection connection, UUID store, RunStore.Sink to) throws SQLException {
-        String sql = "select r." + PostgresRunStore.COLUMNS.replace(", ", ", r.") + ", " + StepRows.COLUMNS
+        String sql = "select " + PostgresRunStore.COLUMNS + ", " + StepRows.COLUMNS
                 + " from reknit_run r left join reknit_step s on s.run = r.id where r.store = ? order by r.id, s.number";
         try (PreparedStatement select = cursor(connection, sql, store);
                 ResultSet rows = select.executeQuery()) {
@@ -86,8 +86,8 @@ public final class CopiedRuns implements RunStoreLocator.Copy {
                 StoredRun run = PostgresRunStore.run(rows);
                 List<StoredRecord> history = new ArrayList<>();
                 for (; more && run.id().equals(rows.getObject(3, UUID.class)); more = rows.next()) {
-                    if (rows.getObject(13) != null) {
-                        history.add(steps.record(rows, 13, run, true));
+                    if (rows.getObject(14) != null) {
+                        history.add(steps.record(rows, 14, run, true));
                     }
                 }
                 to.add(run, history);
@@ -132,7 +132,7 @@ public final class CopiedRuns implements RunStoreLocator.Copy {
                                 run.name(),
                                 run.key(),
                                 run.id(),
-                                run.version(),
+                                TenantRows.storedVersion(run, run.version()),
                                 run.state().name(),
                                 run.created(),
                                 run.due(),
@@ -146,6 +146,13 @@ public final class CopiedRuns implements RunStoreLocator.Copy {
                     "Nothing was copied. Another shared store in " + transaction + " has the run " + run.key() + " of "
                             + run.name() + ", and a run keeps its id. Copy into another schema or database.",
                     null);
+        }
+        if (!run.tenant().isEmpty()) {
+            if (!transaction.run("write the runs", TenantRows::hasColumn)) {
+                throw new StoreException(
+                        "Nothing was copied. A run has a tenant, but " + TenantRows.REMEDY + ".", null);
+            }
+            write("update reknit_run set tenant = ? where id = ?", run.tenant(), run.id());
         }
         for (StoredRecord each : history) {
             write(

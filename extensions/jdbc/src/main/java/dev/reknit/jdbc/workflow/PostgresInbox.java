@@ -403,7 +403,7 @@ final class PostgresInbox implements RunStore.Inbox {
     /** Prevents starts and claims until the commit, and returns whether the key still has the given run, or none. */
     private boolean lockKey(Connection connection, Address to, @Nullable StoredRun holder) throws SQLException {
         if (holder != null) {
-            String sql = "select " + PostgresRunStore.COLUMNS + " from reknit_run where id = ? for update";
+            String sql = "select " + PostgresRunStore.COLUMNS + " from reknit_run r where id = ? for update";
             return StoredRun.isUnchanged(holder, Sql.first(connection, sql, PostgresRunStore::run, holder.id()));
         }
         // Another insertion of the key waits for this transaction, even after it has deleted its row again.

@@ -33,9 +33,9 @@ record PostgresRunIndex(
         UUID store,
         StepRows steps,
         @Nullable ProcessLease lease) implements RunStore.Index {
-    private static final int OWNER = 13;
-    private static final int SLOW_STEP = 14;
-    private static final int RECORD = 16;
+    private static final int OWNER = 14;
+    private static final int SLOW_STEP = 15;
+    private static final int RECORD = 17;
 
     @Override
     public List<Row> search(Query query, int limit) {
@@ -52,6 +52,10 @@ record PostgresRunIndex(
         } else if (query.state() != null) {
             // The state is a literal, so that the partial indexes can be used.
             condition.append(" and state = '").append(query.state().name()).append("'");
+        }
+        if (!query.tenant().isEmpty()) {
+            condition.append(" and ").append(TenantRows.tenantOf("r")).append(" = ?");
+            parameters.add(query.tenant());
         }
         if (query.retrying()) {
             condition.append(" and reason = ?");
@@ -88,14 +92,13 @@ record PostgresRunIndex(
             String slow = Table.SLOW_STEP.exists(connection)
                     ? "select name, since from reknit_slow_step where (run, epoch, owner) = (r.id, r.epoch, l.name) limit 1"
                     : "select null::varchar as name, 0 as since";
-            String sql =
-                    "select " + PostgresRunStore.COLUMNS.replaceAll("\\w+", "r.$0") + ", l.holder, w.name, w.since, "
-                            + StepRows.COLUMNS + " from (select * from reknit_run r where store = ? and " + condition
-                            + " order by " + order + " limit " + limit + ") r"
-                            + " left join reknit_lease l on l.name = r.owner and l.expires > " + database.now()
-                            + " left join lateral (" + slow + ") w on true"
-                            + " left join lateral (select * from reknit_step where run = r.id order by number desc limit 1) s on true"
-                            + " order by " + order;
+            String sql = "select " + PostgresRunStore.COLUMNS + ", l.holder, w.name, w.since, "
+                    + StepRows.COLUMNS + " from (select * from reknit_run r where store = ? and " + condition
+                    + " order by " + order + " limit " + limit + ") r"
+                    + " left join reknit_lease l on l.name = r.owner and l.expires > " + database.now()
+                    + " left join lateral (" + slow + ") w on true"
+                    + " left join lateral (select * from reknit_step where run = r.id order by number desc limit 1) s on true"
+                    + " order by " + order;
             return Sql.list(connection, sql, this::row, all.toArray());
         });
     }

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc.workflow;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.lease.ProcessLease;
@@ -19,6 +20,8 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +47,22 @@ import org.jspecify.annotations.Nullable;
  * with a ticket, by which later claims find them again. Thread-safe.
  */
 public final class PostgresRunStore implements RunStore {
-    static final String COLUMNS = "name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason";
-    private static final String ACTIVE = "state in ('RUNNING', 'WAITING', 'UNDOING')";
+    /** The columns that {@link #run} reads, of the row {@code r}. */
+    static final String COLUMNS = "r.name, r.key, r.id, abs(r.version), r.state, r.created, r.due, r.keep, r.epoch,"
+            + " r.claims, r.cancelled, r.reason, " + TenantRows.tenantOf("r");
+
+    static final String ACTIVE = "state in ('RUNNING', 'WAITING', 'UNDOING')";
     private static final String UNSUSPECTED = "claims < " + StoredRun.SUSPECT_CLAIMS;
     private static final String WORKFLOWS = "unnest(?, ?) as w (workflow, number)";
     private static final String OF_WORKFLOW = "name = w.workflow and version = w.number";
+    private static final String OLDEST = OF_WORKFLOW + " order by due";
+
+    /** With an equality, PostgreSQL could also choose the index without the tenant, and read the backlog of others. */
+    private static final String OLDEST_OF_TENANT =
+            OF_WORKFLOW + " and version < 0 and tenant between ? and ? order by tenant, due";
+
     private static final String ADD_MARK = " reason = coalesce((select mark from unnest(?, ?) as m (workflow, mark)"
-            + " where workflow = name || '#' || version), '') || reason,";
+            + " where workflow = name || '#' || abs(version)), '') || reason,";
     private static final String KEEPS_THREAD = "state = 'RUNNING' and reason = '" + StoredRun.KEEPS_THREAD + "'";
 
     /** The expression for {@link StoredRun#shownState}. */
@@ -104,6 +117,7 @@ public final class PostgresRunStore implements RunStore {
     private final boolean simulated;
 
     private volatile long clockOffsetMillis;
+    private volatile boolean hasTenantColumn;
 
     /** Opens the runs. Without a lease, they can be inspected and operated but not owned. */
     public PostgresRunStore(Database database, UUID store, @Nullable ProcessLease lease, @Nullable KeyProvider keys)
@@ -158,25 +172,22 @@ public final class PostgresRunStore implements RunStore {
         boolean owned = run.state() == RunState.RUNNING;
         long ticket = tickets.incrementAndGet();
         String sql = "with r as (insert into reknit_run select id, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, false, ?, ?, ?"
-                + " from reknit_run_store where id = ?" + DURABLY + " on conflict do nothing returning id) "
+                + (run.tenant().isEmpty() ? "" : ", ?") + " from reknit_run_store where id = ?" + DURABLY
+                + " on conflict do nothing returning id) "
                 + StepRows.INSERT;
-        Object[] parameters = steps.parameters(
-                run,
-                start,
-                run.name(),
-                run.key(),
-                run.id(),
-                run.version(),
+        List<Object> values = new ArrayList<>(List.of(run.name(), run.key(), run.id()));
+        Collections.addAll(
+                values,
+                TenantRows.storedVersion(run, run.version()),
                 run.state().name(),
-                run.created(),
-                run.due(),
-                run.keep(),
-                run.epoch(),
-                run.reason(),
-                owned ? owner() : "",
-                ticket,
-                store);
+                run.created());
+        Collections.addAll(values, run.due(), run.keep(), run.epoch(), run.reason(), owned ? owner() : "", ticket);
+        values.addAll(run.tenant().isEmpty() ? List.of(store) : List.of(run.tenant(), store));
+        Object[] parameters = steps.parameters(run, start, values.toArray());
         Sql.Work<StoredRun> insert = connection -> {
+            if (!run.tenant().isEmpty() && !hasTenants(connection)) {
+                throw new RefusedCallException("A run of a tenant cannot be stored, since " + TenantRows.REMEDY);
+            }
             for (int attempt = 0; attempt < 3; attempt++) { // A purge may delete the conflicting run.
                 if (Sql.update(connection, sql, parameters) > 0) {
                     return run;
@@ -331,7 +342,13 @@ public final class PostgresRunStore implements RunStore {
                 + " s as (delete from reknit_step where run = (select id from r) and number >= ?) select count(*) from r";
         if (call(
                         "continue a run",
-                        (connection, again) -> Sql.number(connection, sql, version, run.id(), run.epoch(), records))
+                        (connection, again) -> Sql.number(
+                                connection,
+                                sql,
+                                TenantRows.storedVersion(run, version),
+                                run.id(),
+                                run.epoch(),
+                                records))
                 == 0) {
             throw new FencedException(run);
         }
@@ -345,14 +362,48 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect) {
+        return claim(versionsOf(workflows, -1, 1), OLDEST, List.of(limit, limit), oneSuspect);
+    }
+
+    @Override
+    public List<StoredRun> claim(Set<String> workflows, String tenant, int limit, boolean oneSuspect) {
+        return tenant.isEmpty()
+                ? claim(versionsOf(workflows, 1), OLDEST, List.of(limit, limit), oneSuspect)
+                : claim(versionsOf(workflows, -1), OLDEST_OF_TENANT, List.of(tenant, tenant, limit, limit), oneSuspect);
+    }
+
+    @Override
+    public List<String> dueTenants(Set<String> workflows, String after, int limit) {
+        String claimable = "store = ? and name = ? and " + ACTIVE + " and " + isDue()
+                + " and (owner = '' or not exists (select from reknit_lease l where l.name = r.owner and expires > "
+                + database.now() + "))";
+        return call("find due runs", (connection, again) -> {
+            if (!hasTenants(connection)) {
+                return List.of("");
+            }
+            List<String> tenants = new ArrayList<>();
+            for (String each : workflows) {
+                tenants.addAll(TenantRows.due(
+                        connection, claimable, List.of(store, nameOf(each)), versionOf(each), after, limit));
+            }
+            return RunStore.inCyclicOrder(tenants.stream(), after, limit);
+        });
+    }
+
+    private boolean hasTenants(Connection connection) throws SQLException {
+        hasTenantColumn = hasTenantColumn || TenantRows.hasColumn(connection);
+        return hasTenantColumn;
+    }
+
+    private List<StoredRun> claim(List<Object> versions, String condition, List<Object> further, boolean oneSuspect) {
         clockOffsetMillis = call("read the time", (connection, again) -> clockOffset(database, connection));
         // Each workflow is a range of the index, so no claim reads the backlog of another workflow.
         List<StoredRun> claimed = claimFrom(
                 "select c.* from " + WORKFLOWS + ", lateral ("
-                        + claimable((oneSuspect ? "" : UNSUSPECTED + " and ") + OF_WORKFLOW + " order by due limit ?")
+                        + claimable((oneSuspect ? "" : UNSUSPECTED + " and ") + condition + " limit ?")
                         + ") c order by due limit ?",
-                List.of(names(workflows), versions(workflows)),
-                List.of(limit, limit));
+                versions,
+                further);
         long expired = polls.incrementAndGet() - TICKET_POLLS;
         unanswered.values().removeIf(poll -> poll < expired);
         return claimed;
@@ -363,16 +414,23 @@ public final class PostgresRunStore implements RunStore {
         return first(claimFrom(claimable("name = ? and key = ?"), List.of(), List.of(name, key)));
     }
 
-    private static String[] names(Set<String> workflows) {
-        return workflows.stream()
-                .map(each -> each.substring(0, each.lastIndexOf('#')))
-                .toArray(String[]::new);
+    /** Returns the parameters of {@link #WORKFLOWS}, with each version in each of the given signs. */
+    private static List<Object> versionsOf(Set<String> workflows, int... signs) {
+        return List.of(
+                workflows.stream()
+                        .flatMap(each -> IntStream.of(signs).mapToObj(_ -> nameOf(each)))
+                        .toArray(String[]::new),
+                workflows.stream()
+                        .flatMapToLong(each -> IntStream.of(signs).mapToLong(sign -> sign * versionOf(each)))
+                        .toArray());
     }
 
-    private static long[] versions(Set<String> workflows) {
-        return workflows.stream()
-                .mapToLong(each -> Long.parseLong(each.substring(each.lastIndexOf('#') + 1)))
-                .toArray();
+    private static String nameOf(String workflow) {
+        return workflow.substring(0, workflow.lastIndexOf('#'));
+    }
+
+    private static long versionOf(String workflow) {
+        return Long.parseLong(workflow.substring(workflow.lastIndexOf('#') + 1));
     }
 
     @Override
@@ -385,7 +443,7 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public List<StoredRun> owned() {
-        String sql = "select " + COLUMNS + " from reknit_run where store = ? and " + ACTIVE + " and owner = ?";
+        String sql = "select " + COLUMNS + " from reknit_run r where store = ? and " + ACTIVE + " and owner = ?";
         return call(
                 "list runs",
                 (connection, again) -> Sql.list(connection, sql, PostgresRunStore::run, store, ownerName()));
@@ -396,10 +454,10 @@ public final class PostgresRunStore implements RunStore {
         String sql = "select coalesce(min(due), " + Long.MAX_VALUE + ") from " + WORKFLOWS
                 + ", lateral (select due from reknit_run r where store = ? and " + ACTIVE + " and " + OF_WORKFLOW
                 + " and due > ? order by due limit 1) c";
+        List<Object> versions = versionsOf(workflows, -1, 1);
         return call(
                 "find the next run",
-                (connection, again) ->
-                        Sql.number(connection, sql, names(workflows), versions(workflows), store, now()));
+                (connection, again) -> Sql.number(connection, sql, versions.get(0), versions.get(1), store, now()));
     }
 
     /** Returns a query that locks the claimable runs that meet a condition. Four parameters precede the condition. */
@@ -424,11 +482,11 @@ public final class PostgresRunStore implements RunStore {
         // All suspect runs have the same value in the column "lane", so "distinct on" chooses at most one of them.
         String sql = "with chosen (run) as materialized (select distinct on (lane) id from (" + candidates
                 + ") c order by lane, due)"
-                + " update reknit_run set owner = ?, ticket = ?, epoch = epoch + 1, claims = claims + 1,"
+                + " update reknit_run r set owner = ?, ticket = ?, epoch = epoch + 1, claims = claims + 1,"
                 + (marked.isEmpty() ? "" : ADD_MARK)
                 + " state = case state when 'WAITING' then 'RUNNING' else state end from chosen where id = run"
                 + DURABLY + " returning "
-                + COLUMNS + ", not exists (select from reknit_lease l where l.name = reknit_run.owner and expires > "
+                + COLUMNS + ", not exists (select from reknit_lease l where l.name = r.owner and expires > "
                 + database.now() + ") as unleased";
         AtomicBoolean isUnleased = new AtomicBoolean();
         Sql.RowMapper<StoredRun> claimedRun = row -> {
@@ -488,6 +546,14 @@ public final class PostgresRunStore implements RunStore {
         return first(call("read a run", (connection, again) -> select(connection, name, key)));
     }
 
+    @Override
+    public @Nullable StoredRun findInTransaction(String name, String key) {
+        checkKey(name, key);
+        return transactions.isActive()
+                ? first(transactions.join(false, connection -> select(connection, name, key)))
+                : find(name, key);
+    }
+
     /**
      * Rejects a key that cannot be stored. PostgreSQL rejects a NUL, and its driver turns an unpaired surrogate into a
      * question mark, which would make different keys equal.
@@ -500,7 +566,7 @@ public final class PostgresRunStore implements RunStore {
     }
 
     List<StoredRun> select(Connection connection, String name, String key) throws SQLException {
-        String sql = "select " + COLUMNS + " from reknit_run where store = ? and name = ? and key = ?";
+        String sql = "select " + COLUMNS + " from reknit_run r where store = ? and name = ? and key = ?";
         return Sql.list(connection, sql, PostgresRunStore::run, store, name, key);
     }
 
@@ -529,7 +595,7 @@ public final class PostgresRunStore implements RunStore {
     @Override
     public List<StoredRun> list(
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
-        String sql = "select " + COLUMNS + " from reknit_run where store = ? and ? in ('', name) and ? in ('', "
+        String sql = "select " + COLUMNS + " from reknit_run r where store = ? and ? in ('', name) and ? in ('', "
                 + SHOWN_STATE + ")" + " and (name, key) > (?, ?) order by name, key limit ?";
         Object[] parameters = {
             store, name == null ? "" : name, state == null ? "" : state.name(), afterName, afterKey, limit
@@ -543,8 +609,9 @@ public final class PostgresRunStore implements RunStore {
                 "count runs",
                 (connection, again) -> Sql.list(
                         connection,
-                        "select name, version, " + SHOWN_STATE + ", count(*), min(case when " + KEEPS_THREAD + " then "
-                                + Long.MAX_VALUE + " else due end) from reknit_run where store = ? group by 1, 2, 3",
+                        "select name, abs(version), " + SHOWN_STATE + ", count(*), min(case when " + KEEPS_THREAD
+                                + " then " + Long.MAX_VALUE
+                                + " else due end) from reknit_run where store = ? group by 1, 2, 3",
                         row -> new Count(
                                 row.getString(1),
                                 row.getInt(2),
@@ -713,6 +780,7 @@ public final class PostgresRunStore implements RunStore {
                 row.getLong(9),
                 row.getInt(10),
                 row.getBoolean(11),
-                row.getString(12));
+                row.getString(12),
+                row.getString(13));
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.jdbc.workflow;
 import dev.reknit.Idempotent;
 import dev.reknit.Key;
 import dev.reknit.Step;
+import dev.reknit.Tenant;
 import dev.reknit.Workflow;
 import dev.reknit.workflow.Workflows;
 import java.io.BufferedReader;
@@ -20,6 +21,16 @@ final class DiscountNode {
 
     private DiscountNode() {}
 
+    /** Older releases never load this class. */
+    private static final class Customer {
+        @Tenant
+        private static final ScopedValue<String> ID = ScopedValue.newInstance();
+
+        static void start() {
+            ScopedValue.where(ID, "acme").run(() -> Workflows.sendOrStart(() -> order("tenant"), "card", "visa"));
+        }
+    }
+
     private static boolean hasMethod(String name) {
         return Stream.of(Workflows.class.getMethods())
                 .anyMatch(each -> each.getName().equals(name));
@@ -32,7 +43,9 @@ final class DiscountNode {
                 .lines()
                 .map(line -> line.split(" ", -1))
                 .forEach(words -> {
-                    if (words[0].equals("start")) {
+                    if (words[0].equals("start") && words[1].equals("tenant")) {
+                        Customer.start();
+                    } else if (words[0].equals("start")) {
                         Workflows.sendOrStart(() -> order(words[1]), "card", "visa");
                     } else {
                         Workflows.send("order", words[1], "approval", true);

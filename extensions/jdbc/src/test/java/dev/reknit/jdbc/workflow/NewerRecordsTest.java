@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class NewerRecordsTest {
     private static final Path SOURCE = Path.of("src/test/java/dev/reknit/jdbc/workflow/DiscountNode.java");
-    private static final List<String> KINDS = List.of("plain", "changed", "thrown", "begun", "replied", "mapped");
+    private static final List<String> KINDS =
+            List.of("tenant", "plain", "changed", "thrown", "begun", "replied", "mapped");
 
     @AutoClose
     private final PostgresDatabase database = new PostgresDatabase();
@@ -52,7 +53,7 @@ class NewerRecordsTest {
     void olderRelease_replaysNoRecordThatItDoesNotUnderstand(String commit, int understood, @TempDir Path folder)
             throws Exception {
         List<String> charges =
-                List.of("plain 100", "changed 80", "thrown 79", "begun 100", "replied 100", "mapped 100");
+                List.of("plain 100", "changed 80", "thrown 79", "begun 100", "replied 100", "mapped 100", "tenant 100");
         String released = LastRelease.withWoven(LastRelease.classPath(commit), SOURCE, folder);
         String current = LastRelease.withWoven(System.getProperty("java.class.path"), SOURCE, folder);
 
@@ -64,7 +65,7 @@ class NewerRecordsTest {
 
         NodeProcess old = launch(released);
         KINDS.forEach(each -> old.send("approve " + each));
-        awaitRuns(KINDS.size(), "state in ('DONE', 'BLOCKED') or reason like '%handed over%'");
+        awaitRuns(KINDS.size(), "state in ('DONE', 'BLOCKED') or reason like '%handed over%' or version < 0");
         assertThat(stop(old)).containsExactlyInAnyOrderElementsOf(charges.subList(0, understood));
 
         NodeProcess last = launch(current);

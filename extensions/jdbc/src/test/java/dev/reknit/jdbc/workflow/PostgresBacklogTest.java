@@ -14,6 +14,7 @@ import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.store.RunStore;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,6 +34,37 @@ class PostgresBacklogTest {
     @BeforeAll
     static void startServer() throws Exception {
         server = new PostgresServer();
+    }
+
+    @Test
+    void claimForATenant_readsNoBacklogOfAnother() {
+        String url = server.newSchemaUrl();
+        JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url));
+        Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+        RelayNode.share(environment, url + "&ApplicationName=claims");
+        try (Environment.Binding here = environment.bind()) {
+            Engines.register(CollectorNode.class).close();
+            RunStore store = Engines.stores().get("default");
+            sql.execute("insert into reknit_run select id, 'job', n, gen_random_uuid(), -1, 'WAITING', 0, n, 0, 0, 0,"
+                    + " false, '', '', 0, case when n > 50000 then 'quiet' else 'noisy' end"
+                    + " from reknit_run_store, generate_series(1, 50020) n; analyze reknit_run");
+            for (int i = 0; i < 20; i++) {
+                assertThat(store.dueTenants(Set.of("job#1"), "noisy", 5)).containsExactly("quiet", "noisy");
+                assertThat(store.claim(Set.of("job#1"), "quiet", 1, true))
+                        .extracting(StoredRun::tenant)
+                        .containsExactly("quiet");
+            }
+        } finally {
+            Stores.of(environment).close();
+            LeaseRegistry.of(environment).close();
+        }
+        Instance.await(() -> sql.queryForList("select 1 from pg_stat_activity where application_name = 'claims'")
+                .isEmpty());
+
+        // The upkeep may count all runs once, and the close releases those that it owns.
+        String rows =
+                "select seq_tup_read + idx_tup_fetch from pg_stat_user_tables where relid = 'reknit_run'::regclass";
+        assertThat(sql.queryForObject(rows, Long.class)).isBetween(20L, 5 * 50_000L);
     }
 
     @Test
@@ -64,7 +96,7 @@ class PostgresBacklogTest {
         // A session reports its statistics when it ends.
         Instance.await(() -> sql.queryForList("select 1 from pg_stat_activity where application_name = 'polls'")
                 .isEmpty());
-        String lookups = "select seq_scan + idx_scan from pg_stat_user_tables where relname = 'reknit_run'";
+        String lookups = "select seq_scan + idx_scan from pg_stat_user_tables where relid = 'reknit_run'::regclass";
         assertThat(sql.queryForObject(lookups, Long.class)).isBetween(10L, 10_000L);
     }
 }

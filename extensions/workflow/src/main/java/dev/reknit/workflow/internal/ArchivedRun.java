@@ -17,6 +17,9 @@ import java.util.UUID;
  * @hidden Internal; not part of the API.
  */
 public record ArchivedRun(StoredRun run, String page, List<StoredRecord> history, List<Message> messages) {
+    private static final int CANCELLED = 1;
+    private static final int HAS_TENANT = 2;
+
     /** A run in a page, with the time of its latest record, and whether it has unread messages. */
     record Line(StoredRun run, long changed, boolean hasUnread) {
         static String encode(List<Line> page) {
@@ -70,7 +73,9 @@ public record ArchivedRun(StoredRun run, String page, List<StoredRecord> history
 
     private static StringBuilder put(StringBuilder to, StoredRun run) {
         put(to, run.name(), run.key(), run.id(), run.version(), run.state().name(), run.created(), run.due());
-        return put(to, run.keep(), run.epoch(), run.claims(), run.cancelled() ? 1 : 0, run.reason());
+        int flags = (run.cancelled() ? CANCELLED : 0) | (run.tenant().isEmpty() ? 0 : HAS_TENANT);
+        put(to, run.keep(), run.epoch(), run.claims(), flags, run.reason());
+        return run.tenant().isEmpty() ? to : put(to, run.tenant());
     }
 
     private static StringBuilder put(StringBuilder to, Object... fields) {
@@ -102,6 +107,7 @@ public record ArchivedRun(StoredRun run, String page, List<StoredRecord> history
         }
 
         StoredRun run() {
+            int flags;
             return new StoredRun(
                     text(),
                     text(),
@@ -113,8 +119,9 @@ public record ArchivedRun(StoredRun run, String page, List<StoredRecord> history
                     number(),
                     number(),
                     integer(),
-                    number() != 0,
-                    text());
+                    ((flags = integer()) & CANCELLED) != 0,
+                    text(),
+                    (flags & HAS_TENANT) != 0 ? text() : "");
         }
 
         StoredRecord record() {

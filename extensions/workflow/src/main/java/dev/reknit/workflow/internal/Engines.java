@@ -5,6 +5,7 @@ import dev.reknit.Workflow;
 import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Services;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.lifecycle.StoreClosings;
@@ -418,7 +419,8 @@ public final class Engines {
         if (engines.isEmpty()) {
             throw new IllegalStateException("No workflow is served, so no store is open. Call Workflows.serve first");
         }
-        return new Selection(engines, /* name= */ "", /* state= */ null, /* keyPart= */ "", Long.MIN_VALUE);
+        return new Selection(
+                engines, /* name= */ "", /* state= */ null, /* keyPart= */ "", Long.MIN_VALUE, Contexts.tenant());
     }
 
     /** Implements {@link Workflows#stepKey}. */
@@ -431,6 +433,7 @@ public final class Engines {
         BodyRefusals.check("Workflows.find");
         ServedWorkflow served = newestVersion(name);
         return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key)))
+                .filter(run -> run.isVisibleTo(Contexts.tenant()))
                 .map(run -> new RunHandle(served, run, null));
     }
 

@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -37,7 +36,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,10 +75,6 @@ public final class FolderRunStore implements RunStore {
     /** The key in {@link #queues} of the ended runs, which are due when their retention expires. */
     private static final String ENDED_QUEUE = "";
 
-    private static final Comparator<StoredRun> BY_DUE = Comparator.comparingLong(StoredRun::due)
-            .thenComparing(StoredRun::id)
-            .thenComparingLong(StoredRun::epoch);
-
     /** Identifies this opening of the store as the owner of runs, so that ownership ends with the process. */
     private final UUID session = UUID.randomUUID();
 
@@ -94,7 +88,7 @@ public final class FolderRunStore implements RunStore {
     final RunArchive archive;
 
     /** The queues of unowned runs by workflow, and one further queue for the runs that have ended. */
-    private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
+    private final Map<String, RunQueue> queues = new ConcurrentHashMap<>();
 
     /** For each execution that reads messages, the feed to which {@link FolderInbox} reports the new ones. */
     final Map<FolderFeed.Claim, FolderFeed> feeds = new ConcurrentHashMap<>();
@@ -219,8 +213,7 @@ public final class FolderRunStore implements RunStore {
         }
         try {
             return IoThread.await(IoThread.begin(() -> {
-                Environment.Binding binding = CallingThread.bind(environment);
-                try (binding) {
+                try (var _ = CallingThread.bind(environment)) {
                     return read(shard, work);
                 }
             }));
@@ -242,15 +235,15 @@ public final class FolderRunStore implements RunStore {
 
     // ---- Queues and rows
 
-    private NavigableSet<StoredRun> queue(String name) {
-        return queues.computeIfAbsent(name, _ -> new ConcurrentSkipListSet<>(BY_DUE));
+    private RunQueue queue(String name) {
+        return queues.computeIfAbsent(name, _ -> new RunQueue());
     }
 
     NavigableSet<StoredRun> endedQueue() {
-        return queue(ENDED_QUEUE);
+        return queue(ENDED_QUEUE).entries;
     }
 
-    private NavigableSet<StoredRun> queueOf(StoredRun run) {
+    private RunQueue queueOf(StoredRun run) {
         return queue(run.isActive() ? run.workflow() : ENDED_QUEUE);
     }
 
@@ -265,16 +258,11 @@ public final class FolderRunStore implements RunStore {
         if (old != null && old.due() > now()) {
             CallingThread.afterTransaction(() -> {
                 StoredRun current = find(old.name(), old.key());
-                if (current == null || BY_DUE.compare(current, old) != 0) { // A rollback keeps the entry.
+                if (current == null || RunQueue.BY_DUE.compare(current, old) != 0) { // A rollback keeps the entry.
                     queueOf(old).remove(old);
                 }
             });
         }
-    }
-
-    private Stream<StoredRun> dueEntries(String queue) {
-        long now = now();
-        return queue(queue).stream().takeWhile(each -> each.due() <= now);
     }
 
     /** Stores a row: as owned by this session, or else without an owner and queued. */
@@ -473,9 +461,24 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect) {
+        return claim(workflows, limit, each -> each.due(now(), limit, oneSuspect));
+    }
+
+    @Override
+    public List<StoredRun> claim(Set<String> workflows, String tenant, int limit, boolean oneSuspect) {
+        return claim(workflows, limit, each -> each.due(tenant, now(), limit, oneSuspect));
+    }
+
+    @Override
+    public List<String> dueTenants(Set<String> workflows, String after, int limit) {
+        return RunStore.inCyclicOrder(
+                workflows.stream().flatMap(each -> queue(each).dueTenants(after, now(), limit).stream()), after, limit);
+    }
+
+    private List<StoredRun> claim(Set<String> workflows, int limit, Function<RunQueue, List<StoredRun>> due) {
         List<StoredRun> claimed = new ArrayList<>();
         while (!paused && claimed.isEmpty()) {
-            List<StoredRun> next = candidates(workflows, limit, oneSuspect);
+            List<StoredRun> next = candidates(workflows, limit, due);
             if (next.isEmpty()) {
                 break;
             }
@@ -490,21 +493,9 @@ public final class FolderRunStore implements RunStore {
         return claimed;
     }
 
-    /**
-     * Returns the queue entries that have been due the longest, in the locking order of their shards. At most one is a
-     * <em>suspect</em>, a run that may be crashing its processes, and none unless {@code oneSuspect} is set.
-     */
-    private List<StoredRun> candidates(Set<String> workflows, int limit, boolean oneSuspect) {
-        List<StoredRun> oldest = workflows.stream()
-                .flatMap(each -> dueEntries(each)
-                        .filter(run -> oneSuspect || !run.isSuspect())
-                        .limit(limit))
-                .sorted(BY_DUE)
-                .limit(limit)
-                .toList();
-        return Stream.concat(
-                        oldest.stream().filter(each -> !each.isSuspect()),
-                        oldest.stream().filter(StoredRun::isSuspect).limit(1))
+    /** Returns the queue entries that have been due the longest, in the locking order of their shards. */
+    private List<StoredRun> candidates(Set<String> workflows, int limit, Function<RunQueue, List<StoredRun>> due) {
+        return RunQueue.oldestOfAll(workflows.stream().map(this::queue).map(due), limit)
                 .sorted(Comparator.comparingInt(each -> shard(each.key()).number))
                 .toList();
     }
@@ -567,7 +558,7 @@ public final class FolderRunStore implements RunStore {
     public long nextDue(Set<String> workflows) {
         long now = now();
         return workflows.stream()
-                .flatMap(each -> queue(each).stream().filter(run -> run.due() > now).findFirst().stream())
+                .flatMap(each -> queue(each).entries.stream().filter(run -> run.due() > now).findFirst().stream())
                 .mapToLong(StoredRun::due)
                 .min()
                 .orElse(Long.MAX_VALUE);
@@ -724,10 +715,13 @@ public final class FolderRunStore implements RunStore {
     /** Restores expired runs until the queue has enough for a purge, and returns the first due entries. */
     private List<StoredRun> restoreExpired(int limit) {
         boolean hasMore = true;
-        while (hasMore && dueEntries(ENDED_QUEUE).limit(limit).count() < limit) {
+        while (hasMore
+                && queue(ENDED_QUEUE).due(now(), limit, /* withSuspects= */ true).stream()
+                                .count()
+                        < limit) {
             hasMore = archive.restoreExpired();
         }
-        return dueEntries(ENDED_QUEUE).limit(limit).toList();
+        return queue(ENDED_QUEUE).due(now(), limit, /* withSuspects= */ true);
     }
 
     @Override

@@ -40,7 +40,8 @@ public final class SavedHistories {
         }
         StoredRun run = own.current();
         return Stream.concat(
-                        Stream.of(line(FORMAT, run.name(), run.version())),
+                        Stream.of(line(FORMAT, run.name(), run.version())
+                                + (run.tenant().isEmpty() ? "" : "," + line(run.tenant()))),
                         own.store.history(run).stream()
                                 .filter(each -> each.kind() != StoredRecord.Kind.END)
                                 .map(SavedHistories::format))
@@ -115,7 +116,8 @@ public final class SavedHistories {
                     /* epoch= */ 0,
                     /* claims= */ 0,
                     /* cancelled= */ false,
-                    /* reason= */ "");
+                    /* reason= */ "",
+                    header.size() > 3 ? header.get(3) : "");
             history = lines.stream().skip(1).map(each -> parse(columns(each))).toList();
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw new IllegalArgumentException(

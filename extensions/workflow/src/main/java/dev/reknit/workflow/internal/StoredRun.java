@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.store.RunStore;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param claims the number of claims since the latest record or release
  * @param cancelled whether cancellation was requested
  * @param reason why it is blocked, failed or cancelled, or what it waits for; never application data
+ * @param tenant of the call that has started it; empty for none
  * @hidden Internal; not part of the API.
  */
 public record StoredRun(
@@ -31,7 +33,8 @@ public record StoredRun(
         long epoch,
         int claims,
         boolean cancelled,
-        String reason) {
+        String reason,
+        String tenant) {
     /** A run is suspect once it has been claimed this many times without progress. */
     public static final int SUSPECT_CLAIMS = 3;
 
@@ -49,6 +52,28 @@ public record StoredRun(
 
     /** The reason of a running run that waits for a message, and could free its thread. */
     public static final String KEEPS_THREAD = "keeps its thread";
+
+    /** The rows that 0.1.0-M12 and earlier releases have saved are recovered with a null tenant. */
+    public StoredRun {
+        tenant = Objects.requireNonNullElse(tenant, "");
+    }
+
+    /** Creates the row of a run without a tenant. */
+    public StoredRun(
+            String name,
+            String key,
+            UUID id,
+            int version,
+            RunState state,
+            long created,
+            long due,
+            long keep,
+            long epoch,
+            int claims,
+            boolean cancelled,
+            String reason) {
+        this(name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason, /* tenant= */ "");
+    }
 
     /**
      * Returns whether so many owners of this run have died without progress that the run itself may be causing the
@@ -68,9 +93,10 @@ public record StoredRun(
         return name + "#" + version;
     }
 
-    StoredRun changed(RunState newState, long newDue, long newEpoch, int newClaims, String newReason) {
+    public StoredRun changed(RunState newState, long newDue, long newEpoch, int newClaims, String newReason) {
         return new StoredRun(
-                name, key, id, version, newState, created, newDue, keep, newEpoch, newClaims, cancelled, newReason);
+                name, key, id, version, newState, created, newDue, keep, newEpoch, newClaims, cancelled, newReason,
+                tenant);
     }
 
     StoredRun withDue(long newDue) {
@@ -79,11 +105,33 @@ public record StoredRun(
 
     StoredRun cancelledAt(long newDue) {
         return new StoredRun(
-                name, key, id, version, state, created, newDue, keep, epoch, claims, /* cancelled= */ true, reason);
+                name,
+                key,
+                id,
+                version,
+                state,
+                created,
+                newDue,
+                keep,
+                epoch,
+                claims,
+                /* cancelled= */ true,
+                reason,
+                tenant);
+    }
+
+    public StoredRun withTenant(String other) {
+        return new StoredRun(
+                name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason, other);
+    }
+
+    /** Returns whether a caller with a tenant may use this run. A caller or a run without one restricts nothing. */
+    public boolean isVisibleTo(String caller) {
+        return caller.isEmpty() || tenant.isEmpty() || tenant.equals(caller);
     }
 
     public StoredRun withVersion(int other) {
-        return new StoredRun(name, key, id, other, state, created, due, keep, epoch, claims, cancelled, reason);
+        return new StoredRun(name, key, id, other, state, created, due, keep, epoch, claims, cancelled, reason, tenant);
     }
 
     /**

@@ -117,19 +117,7 @@ final class UnfinishedRuns {
      * and on the list of patches that each claim puts before the reason.
      */
     private static StoredRun asClaimed(StoredRun run, ServedWorkflow by) {
-        return new StoredRun(
-                run.name(),
-                run.key(),
-                run.id(),
-                run.version(),
-                run.state(),
-                run.created(),
-                run.due(),
-                run.keep(),
-                run.epoch() + 1,
-                run.claims() + 1,
-                run.cancelled(),
-                by.patchMark + run.reason());
+        return run.changed(run.state(), run.due(), run.epoch() + 1, run.claims() + 1, by.patchMark + run.reason());
     }
 
     private static void add(Map<String, List<String>> groups, String group, StoredRun run) {

@@ -13,7 +13,7 @@ public final class WorkflowCrashes {
 
     /**
      * Calls a workflow, crashes its run before and after each record, and resumes it each time. Every step therefore
-     * executes twice, and the body is replayed from every point.
+     * executes twice, and the body is replayed from every point. The items of a map that run together may execute once.
      *
      * @param call calls one served workflow that has a key, with the same arguments each time
      * @return the result of the workflow

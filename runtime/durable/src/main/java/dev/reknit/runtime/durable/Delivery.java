@@ -280,7 +280,7 @@ public final class Delivery<T> {
 
     private void deliver(T message) {
         try {
-            outbox.handler().deliver(message);
+            outbox.deliver(message, self.getClass().getClassLoader());
         } catch (Throwable failure) {
             if (!owner.store().isClosed()) { // Otherwise the close may have caused the failure.
                 handleFailure(failure);
@@ -360,7 +360,7 @@ public final class Delivery<T> {
 
         @Override
         public void deliver(T message) throws Exception {
-            outbox.handler().deliver(message);
+            outbox.deliver(message, self.getClass().getClassLoader());
         }
 
         @Override

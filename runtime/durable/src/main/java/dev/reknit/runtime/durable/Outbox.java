@@ -2,6 +2,8 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.context.Contexts;
+import dev.reknit.runtime.context.Tenants;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.StateReader;
@@ -46,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * id if the receiver has to deduplicate them.
  *
  * <p>Messages and dead letters are part of the object's state. The handler runs without the object's lock, and may call
- * the object. Thread-safe.
+ * the object. It has the {@linkplain dev.reknit.Tenant tenant} of the call that has added the message. Thread-safe.
  *
  * @param <T> the messages
  */
@@ -57,6 +59,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
             + "=deadLetters Ljava/util/Queue;\n=failedAttempts Ljava/util/Queue;\n";
     private static final int UNLIMITED = Integer.MAX_VALUE;
 
+    // A message in these queues is a T, or a TenantMessage with one.
     private final Queue<T> messages;
     private final Queue<DeadLetter<T>> deadLetters;
 
@@ -156,6 +159,11 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
      */
     public void add(T message) {
         Objects.requireNonNull(message, "message");
+        add(message, JournalOwner.isInReplay() ? "" : Contexts.tenant());
+    }
+
+    @SuppressWarnings("unchecked") // Only deliver and deadLetters pass a message on, and both unwrap it.
+    private void add(T message, String tenant) {
         UndoLog log = UndoLog.current();
         if (log == null || !(JournalOwner.isInCall() || log.transaction() != null)) {
             throw new RefusedCallException(
@@ -172,7 +180,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
                             + ", but is not in a final field of a durable object, so the message would never be"
                             + " delivered. Declare it there");
         }
-        messages.add(message);
+        messages.add(tenant.isEmpty() ? message : (T) TenantMessage.of(message, tenant, log));
     }
 
     /** Returns the number of messages that wait for delivery, without dead letters. For monitoring. */
@@ -183,7 +191,16 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
     /** Returns a snapshot of the dead letters, oldest first. Waits for a running call on the durable object. */
     public List<DeadLetter<T>> deadLetters() {
         Delivery<T> opened = delivery;
-        return opened == null ? List.copyOf(deadLetters) : opened.locked(() -> List.copyOf(deadLetters));
+        List<DeadLetter<T>> stored =
+                opened == null ? List.copyOf(deadLetters) : opened.locked(() -> List.copyOf(deadLetters));
+        return stored.stream()
+                .map(each -> new DeadLetter<>(each.id, unwrap(each.message), each.attempts, each.failure))
+                .toList();
+    }
+
+    @SuppressWarnings("unchecked") // The method add has wrapped a T.
+    private T unwrap(T stored) {
+        return stored instanceof TenantMessage wrapped ? (T) wrapped.message() : stored;
     }
 
     /**
@@ -264,7 +281,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
             if (each.id().equals(id)) {
                 all.remove();
                 if (retries) {
-                    add(each.message());
+                    add(each.message(), /* tenant= */ ""); // The message has its own.
                 }
                 return true;
             }
@@ -280,8 +297,17 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         return maxAttempts;
     }
 
-    Handler<? super T> handler() {
-        return handler;
+    /** Passes a message of {@link #next} to the handler, with its tenant. */
+    void deliver(T stored, @Nullable ClassLoader loader) throws Exception {
+        if (!(stored instanceof TenantMessage wrapped)) {
+            handler.deliver(stored);
+            return;
+        }
+        Tenants.initialize(wrapped.declaringClass(), loader);
+        boolean _ = Tenants.call(wrapped.tenant(), () -> {
+            handler.deliver(unwrap(stored));
+            return true;
+        });
     }
 
     /** Returns the delivery; null unless this outbox was opened. */

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,21 @@ public final class WorkflowHooks {
 
     private static volatile @Nullable UnaryOperator<Object> standIns;
 
+    /** The classes of the method references that call a step and nothing else. */
+    private static final Set<Class<?>> STEP_REFERENCES =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private WorkflowHooks() {}
+
+    /** Notes that the function of a map is a method reference to a step. */
+    public static void noteStepReference(Object function) {
+        STEP_REFERENCES.add(function.getClass());
+    }
+
+    /** Returns whether a function is known to call a step and nothing else. */
+    public static boolean isStepReference(Object function) {
+        return STEP_REFERENCES.contains(function.getClass());
+    }
 
     /** Returns the object on which to call a step: the receiver itself, unless it is a mock that a workflow calls. */
     public static @Nullable Object receiverOfStep(@Nullable Object receiver) {

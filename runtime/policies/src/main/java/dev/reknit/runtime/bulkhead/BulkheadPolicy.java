@@ -12,6 +12,8 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.config.SyntheticAnnotation;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
@@ -20,9 +22,12 @@ import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.scope.CallScope;
+import dev.reknit.runtime.scope.TenantValues;
 import dev.reknit.runtime.threads.AttemptThreads;
 import dev.reknit.runtime.time.Nanos;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +52,7 @@ final class BulkheadPolicy implements Policy {
     private final boolean nests;
 
     private final CallScope scope;
+    private final Map<String, Bulkhead> byTenant = new HashMap<>();
     private final BulkheadState state;
     private final Admission admission;
     private final BulkheadBean bean;
@@ -70,6 +76,11 @@ final class BulkheadPolicy implements Policy {
         graceNanos =
                 method.isIntercepted() ? Long.MAX_VALUE : Nanos.of(bulkhead.gracePeriod(), bulkhead.gracePeriodUnit());
         scope = new CallScope(name(), bulkhead.scope(), bulkhead.name(), context);
+        if (!bulkhead.tenantValues().isBlank()) {
+            TenantValues.parse(name(), bulkhead.tenantValues(), bulkhead.scope())
+                    .forEach((tenant, value) ->
+                            byTenant.put(tenant, SyntheticAnnotation.of(bulkhead, Map.of("value", value))));
+        }
         if (scope.isKeyed()) {
             KeyedPermits keys = scope.state(KeyedPermits.class, () -> new KeyedPermits(bulkhead, environment.clock()));
             state = keys;
@@ -92,6 +103,9 @@ final class BulkheadPolicy implements Policy {
     @Override
     public void activate() {
         scope.announce(List.of(bulkhead.value(), bulkhead.adaptive(), bulkhead.adaptToTimeouts()));
+        if (scope.isKeyed()) {
+            ((KeyedPermits) state).setByTenant(byTenant);
+        }
         state.adopt(bulkhead, environment.clock());
         bean.show(state);
     }
@@ -266,7 +280,11 @@ final class BulkheadPolicy implements Policy {
     }
 
     private RuntimeException rejection(String why) {
-        return rejection(state.limit(), why);
+        return rejection(
+                byTenant.isEmpty()
+                        ? state.limit()
+                        : byTenant.getOrDefault(Contexts.tenant(), bulkhead).value(),
+                why);
     }
 
     private RuntimeException rejection(int limit, String why) {

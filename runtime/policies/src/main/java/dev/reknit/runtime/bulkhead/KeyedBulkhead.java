@@ -31,10 +31,11 @@ final class KeyedBulkhead implements Admission {
 
     @Override
     public long enter(@Nullable Object self, @Nullable Object key) {
-        Object id = scope.key(self, key);
+        Object id = scope.key(self, scope.argument(key));
         // If the method modified the key, its permit could not be found again. For a mutable key, a layer remembers the
         // compartment instead.
-        if (Keys.isImmutable(id)) {
+        // The same holds for a tenant.
+        if (Keys.isImmutable(id) && !scope.isByTenant()) {
             KeyedPermits.Compartment compartment = keys.pin(id);
             Permits permits = compartment.permits();
             long[] stack = AdmissionStack.ofThread();
@@ -77,7 +78,7 @@ final class KeyedBulkhead implements Admission {
         PinningLayer(Run run, long ticket) {
             this.run = run;
             if (ticket != NOT_ENTERED && ticket != LEFT) {
-                Object key = scope.key(run.self(), run.key());
+                Object key = scope.key(run.self(), scope.argumentOf(run));
                 // The fast path has pinned the compartment, except for a nested call, whose ticket is QUIET.
                 attempt = begin(ticket == QUIET ? keys.pin(key) : keys.pinned(key), ticket);
             }
@@ -90,7 +91,7 @@ final class KeyedBulkhead implements Admission {
 
         @Override
         public @Nullable CompletionStage<?> before() {
-            Pinned next = begin(keys.pin(scope.key(run.self(), run.key())), NOT_ENTERED);
+            Pinned next = begin(keys.pin(scope.key(run.self(), scope.argumentOf(run))), NOT_ENTERED);
             try {
                 CompletionStage<?> queued = next.layer.before();
                 attempt = next;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.bulkhead;
 import dev.reknit.Bulkhead;
 import dev.reknit.runtime.scope.KeyedStates;
 import dev.reknit.runtime.time.Clock;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -19,6 +20,7 @@ final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implement
     private final Clock clock;
     private final LongAdder rejected = new LongAdder();
     private Bulkhead settings;
+    private Map<String, Bulkhead> byTenant = Map.of();
     private long acceptedByRetired;
 
     /** The permits of one key, and the number of attempts that use them. */
@@ -48,9 +50,9 @@ final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implement
     }
 
     @Override
-    protected Compartment create() {
-        Permits permits = new Permits(1, settings.value());
-        permits.adopt(settings, clock);
+    protected Compartment create(Object key) {
+        Permits permits = new Permits(1, settingsOf(key).value());
+        permits.adopt(settingsOf(key), clock);
         return new Compartment(permits, new AtomicInteger());
     }
 
@@ -66,7 +68,16 @@ final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implement
     @Override
     public synchronized void adopt(Bulkhead changed, Clock now) {
         settings = changed;
-        all().forEach(each -> each.permits.adopt(changed, now));
+        forEach((key, each) -> each.permits.adopt(settingsOf(key), now));
+    }
+
+    /** Sets the settings that differ for some tenants. They take effect with the next {@link #adopt}. */
+    synchronized void setByTenant(Map<String, Bulkhead> changed) {
+        byTenant = changed;
+    }
+
+    synchronized Bulkhead settingsOf(Object key) {
+        return byTenant.getOrDefault(key, settings);
     }
 
     @Override

@@ -59,6 +59,7 @@ final class BreakerPolicy implements Policy {
 
     private final int number = Math.max(1, NUMBERS.incrementAndGet() & Integer.MAX_VALUE);
     private final BreakerSettings settings;
+    private final boolean isByTenant;
     private final BreakerFailures failures;
     private final boolean weighsRunningAttempts;
     private final String name;
@@ -98,6 +99,7 @@ final class BreakerPolicy implements Policy {
         failures = new BreakerFailures(breaker, context.method(), options);
         weighsRunningAttempts = options.containsKey(ResilientParts.MARKER);
         name = breaker.name();
+        isByTenant = breaker.scope() == BreakerScope.TENANT;
         method = context.method();
         nests = !method.isIntercepted();
         excusesTrials = !method.isIntercepted();
@@ -145,6 +147,8 @@ final class BreakerPolicy implements Policy {
         Admission admission; // A conditional expression would have the verifier load both classes.
         if (breakers instanceof BreakerSelector.One one) {
             admission = new SingleBreakerAdmission(this, one.breaker());
+        } else if (isByTenant) {
+            return Admission.DETOUR; // The method may change a thread local, so the run keeps the tenant.
         } else {
             admission = new KeyedBreakerAdmission(this);
         }
@@ -172,7 +176,7 @@ final class BreakerPolicy implements Policy {
 
     @Override
     public Layer around(Run run, long ticket) {
-        return new BreakerLayer(this, run, breaker(run.self(), run.key()), ticket);
+        return new BreakerLayer(this, run, breaker(run.self(), isByTenant ? run.tenant(site) : run.key()), ticket);
     }
 
     @Override

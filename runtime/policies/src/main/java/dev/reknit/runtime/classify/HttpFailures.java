@@ -72,9 +72,7 @@ public final class HttpFailures implements Classifier, ReadsHttp {
         // Ignore a successful status if the failure has a cause: WebClient and Feign report a broken body with the
         // successful status that preceded it.
         if (status >= 400 || (status > 0 && failure.getCause() == null)) {
-            // Many services of AWS throttle with 400.
-            boolean throttled = status < 500 && Boolean.TRUE.equals(THROTTLED.read(failure));
-            return ofResponse(failure, throttled ? 429 : HttpMessages.isAwsTimeout(failure) ? 504 : status);
+            return ofResponse(failure, isThrottled(failure) ? 429 : HttpMessages.isAwsTimeout(failure) ? 504 : status);
         }
         // There is no status to judge. A request that is not idempotent, or that was answered with a body that cannot
         // be converted, is repeated only if a declaration permits it.
@@ -87,6 +85,17 @@ public final class HttpFailures implements Classifier, ReadsHttp {
     public @Nullable Verdict classifyResult(Object result) {
         int status = HttpMessages.status(result);
         return status == 0 ? null : ofResponse(result, status);
+    }
+
+    /**
+     * Returns whether a response or an exception says that the caller has sent too many requests.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static boolean isThrottled(Object outcome) {
+        int status = HttpMessages.status(outcome);
+        // Many services of AWS throttle with 400.
+        return status == 429 || (status > 0 && status < 500 && Boolean.TRUE.equals(THROTTLED.read(outcome)));
     }
 
     /** Classifies a response, or an exception that reports one. */

@@ -184,7 +184,7 @@ final class PlainAnnotations {
         static final Object[][] ATTRIBUTES = {
             {"adaptToTimeouts", false}, {"adaptive", false}, {"gracePeriod", 10000L, "gracePeriodUnit"},
             {"gracePeriodUnit", ChronoUnit.MILLIS}, {"maxWait", 0L, "maxWaitUnit"}, {"maxWaitUnit", ChronoUnit.MILLIS},
-            {"name", ""}, {"scope", BreakerScope.METHOD}, {"value", 10}, {"waitingTaskQueue", 10}
+            {"name", ""}, {"scope", BreakerScope.METHOD}, {"tenantValues", ""}, {"value", 10}, {"waitingTaskQueue", 10}
         };
 
         static Object create(SyntheticAnnotation contents) { return new OfBulkhead(contents); }
@@ -198,6 +198,7 @@ final class PlainAnnotations {
         @Override public ChronoUnit maxWaitUnit() { return get("maxWaitUnit"); }
         @Override public String name() { return get("name"); }
         @Override public BreakerScope scope() { return get("scope"); }
+        @Override public String tenantValues() { return get("tenantValues"); }
         @Override public int value() { return get("value"); }
         @Override public int waitingTaskQueue() { return get("waitingTaskQueue"); }
     }
@@ -207,8 +208,8 @@ final class PlainAnnotations {
             {"maxKeys", 100000}, {"maxWait", 0L, "maxWaitUnit"}, {"maxWaitUnit", ChronoUnit.MILLIS},
             {"minSpacing", 0L, "minSpacingUnit"}, {"minSpacingUnit", ChronoUnit.SECONDS}, {"name", ""},
             {"onOutage", OnOutage.LOCAL}, {"pauseOnRetryAfter", false}, {"permits", 1}, {"permitsParameter", -1},
-            {"scope", BreakerScope.METHOD}, {"shared", false}, {"type", RateLimitType.FIXED}, {"value", 100},
-            {"window", 1L, "windowUnit"}, {"windowUnit", ChronoUnit.SECONDS}
+            {"scope", BreakerScope.METHOD}, {"shared", false}, {"tenantValues", ""}, {"type", RateLimitType.FIXED},
+            {"value", 100}, {"window", 1L, "windowUnit"}, {"windowUnit", ChronoUnit.SECONDS}
         };
 
         static Object create(SyntheticAnnotation contents) { return new OfRateLimit(contents); }
@@ -226,6 +227,7 @@ final class PlainAnnotations {
         @Override public int permitsParameter() { return get("permitsParameter"); }
         @Override public BreakerScope scope() { return get("scope"); }
         @Override public boolean shared() { return get("shared"); }
+        @Override public String tenantValues() { return get("tenantValues"); }
         @Override public RateLimitType type() { return get("type"); }
         @Override public int value() { return get("value"); }
         @Override public long window() { return get("window"); }

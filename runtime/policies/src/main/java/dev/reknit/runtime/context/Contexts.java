@@ -16,6 +16,7 @@ import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,28 @@ public final class Contexts {
         }
     };
 
+    /** Carries the scoped values that woven classes have declared; null without any. */
+    static volatile @Nullable ContextCarrier scopedValues;
+
+    /** Null unless a woven class has declared the tenant. */
+    static volatile @Nullable Tenants tenants;
+
     private Contexts() {}
+
+    /** Returns the {@linkplain dev.reknit.Tenant tenant} of the current thread; empty if it has none. */
+    public static String tenant() {
+        Tenants declared = tenants;
+        return declared == null ? "" : declared.current();
+    }
+
+    /**
+     * Returns whether a class has declared the tenant.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static boolean hasTenants() {
+        return tenants != null;
+    }
 
     /**
      * Captures the context of the current thread; {@link Captured#NOTHING} if it has none.
@@ -60,19 +82,50 @@ public final class Contexts {
         return capture(Contexts.class);
     }
 
+    /**
+     * Captures the tenant and the scoped values of a call whose method runs later, at a subscription.
+     *
+     * @return null if none is bound
+     * @hidden Internal; not part of the API.
+     */
+    public static @Nullable Captured captureDeclared() {
+        if (scopedValues == null && tenants == null) {
+            return null;
+        }
+        Captured all = add(add(Captured.NOTHING, scopedValues), tenant().isEmpty() ? null : tenants);
+        return all == Captured.NOTHING ? null : all;
+    }
+
+    /**
+     * Calls a task with the result of {@link #captureDeclared}.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static <T> T callWith(Captured declared, Supplier<T> task) {
+        List<T> result = new ArrayList<>(1);
+        declared.wrap(() -> result.add(task.get())).run();
+        return result.getFirst();
+    }
+
     static Captured capture(List<ContextCarrier> carriers) {
-        Captured all = Captured.NOTHING;
+        Captured all = add(add(Captured.NOTHING, scopedValues), tenants);
         for (int i = 0; i < carriers.size(); i++) {
-            try {
-                Captured captured = carriers.get(i).capture();
-                if (captured != null && captured != Captured.NOTHING) {
-                    all = new Combined(all, captured);
-                }
-            } catch (Throwable broken) {
-                report(carriers.get(i), broken);
-            }
+            all = add(all, carriers.get(i));
         }
         return all;
+    }
+
+    private static Captured add(Captured earlier, @Nullable ContextCarrier carrier) {
+        if (carrier == null) {
+            return earlier;
+        }
+        try {
+            Captured captured = carrier.capture();
+            return captured == null || captured == Captured.NOTHING ? earlier : new Combined(earlier, captured);
+        } catch (Throwable broken) {
+            report(carrier, broken);
+            return earlier;
+        }
     }
 
     /** Adds the context of one carrier to that of the earlier ones, and keeps its failures from the application. */

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds the caller's {@code ScopedValue}s in attempts on other threads. Register a subclass as a {@link ContextCarrier}
- * service:
+ * Binds the caller's {@code ScopedValue}s in attempts on other threads. The values that a woven class declares or reads
+ * need no carrier. For others, register a subclass as a {@link ContextCarrier} service:
  *
  * <pre>{@code
  * public class RequestValues extends ScopedValueCarrier {

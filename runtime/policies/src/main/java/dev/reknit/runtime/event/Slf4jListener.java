@@ -1,5 +1,6 @@
 package dev.reknit.runtime.event;
 
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.internal.LoggedFailure;
 import java.util.List;
 import java.util.Map;
@@ -181,6 +182,10 @@ public final class Slf4jListener implements Listener {
         Events.fields(event, fields);
         if (!request.isEmpty()) {
             fields.put("request", request);
+        }
+        String tenant = Contexts.tenant();
+        if (!tenant.isEmpty()) {
+            fields.put("tenant", tenant);
         }
         if (suppressed > 0) {
             fields.put("suppressed", suppressed);

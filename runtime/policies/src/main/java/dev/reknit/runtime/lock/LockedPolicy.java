@@ -81,7 +81,9 @@ final class LockedPolicy implements Policy {
 
     /** Returns the name of the lock that a call needs. */
     String lockName(Run run) {
-        return scope.isKeyed() ? KeyedLockNames.of(baseName, scope.keyText(run.self(), run.key())) : baseName;
+        return scope.isKeyed()
+                ? KeyedLockNames.of(baseName, scope.keyText(run.self(), scope.argumentOf(run)))
+                : baseName;
     }
 
     /** Returns the lease that an enclosing call already holds; null if there is none. */

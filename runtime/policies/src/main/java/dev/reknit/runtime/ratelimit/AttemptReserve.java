@@ -90,6 +90,6 @@ final class AttemptReserve {
     }
 
     private int keyHash(Run run) {
-        return scope.isKeyed() ? scope.key(run.self(), run.key()).hashCode() : 0;
+        return scope.isKeyed() ? scope.key(run.self(), scope.argumentOf(run)).hashCode() : 0;
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.ratelimit;
 
 import dev.reknit.runtime.scope.KeyedStates;
 import dev.reknit.runtime.time.Clock;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A rate limiter for each key, up to a number of keys. Counts are sums over all keys. Thread-safe. */
@@ -10,6 +11,7 @@ final class KeyedLimiters extends KeyedStates<RateLimiter> implements RateLimitS
 
     private final Clock clock;
     private volatile RateLimitSettings settings;
+    private volatile Map<String, Integer> tenantValues = Map.of();
     private long nextSweepNanos;
     private long accepted;
     private long rejected;
@@ -46,14 +48,24 @@ final class KeyedLimiters extends KeyedStates<RateLimiter> implements RateLimitS
         return Math.min(MAX_SWEEP_INTERVAL_NANOS, settings.windowNanos() / 4 + 1);
     }
 
-    synchronized void adopt(RateLimitSettings next) {
+    synchronized void adopt(RateLimitSettings next, Map<String, Integer> byTenant) {
         settings = next;
-        all().forEach(each -> each.adopt(next));
+        tenantValues = byTenant;
+        forEach((key, limiter) -> limiter.adopt(settingsOf(key)));
+    }
+
+    /** Returns the settings for a key, which differ only for some tenants. */
+    RateLimitSettings settingsOf(@Nullable Object key) {
+        RateLimitSettings common = settings;
+        Integer value = key instanceof String tenant ? tenantValues.get(tenant) : null;
+        return value == null
+                ? common
+                : new RateLimitSettings(value, common.windowNanos(), common.minSpacingNanos(), common.type());
     }
 
     @Override
-    protected RateLimiter create() {
-        return new RateLimiter(settings, clock, true);
+    protected RateLimiter create(Object key) {
+        return new RateLimiter(settingsOf(key), clock, true);
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.reknit.runtime.RateLimitStore;
 import dev.reknit.runtime.RateLimitStores;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.SlowPathSignal;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
@@ -24,6 +25,7 @@ import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RateLimitMeters;
 import dev.reknit.runtime.scope.CallScope;
+import dev.reknit.runtime.scope.TenantValues;
 import dev.reknit.runtime.time.Nanos;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 final class RateLimitPolicy implements Policy {
     private final RateLimitSettings settings;
     private final CallScope scope;
+    private final Map<String, Integer> tenantValues;
     private final long maxWaitNanos;
     private final int maxKeys;
 
@@ -76,6 +79,9 @@ final class RateLimitPolicy implements Policy {
         this.limit = limit;
         settings = RateLimitSettings.of(limit);
         scope = new CallScope(name(), limit.scope(), limit.name(), context);
+        tenantValues = limit.tenantValues().isBlank()
+                ? Map.of()
+                : TenantValues.parse(name(), limit.tenantValues(), limit.scope());
         maxWaitNanos = Math.min(RateLimitNumbers.LONGEST_NANOS, Nanos.of(limit.maxWait(), limit.maxWaitUnit()));
         attemptReserve = maxWaitNanos > 0 && options.containsKey(RetryLinks.PERMIT_WAIT_NANOS)
                 ? new AttemptReserve(options, scope)
@@ -104,7 +110,7 @@ final class RateLimitPolicy implements Policy {
     public void activate() {
         scope.announce(List.of(settings, shared, pausesOnRetryAfter));
         if (state instanceof KeyedLimiters keys) {
-            keys.adopt(settings);
+            keys.adopt(settings, tenantValues);
         } else {
             ((RateLimiter) state).adopt(settings);
         }
@@ -130,7 +136,7 @@ final class RateLimitPolicy implements Policy {
 
     @Override
     public @Nullable TicketTransfer transfer() {
-        return attemptReserve == null && !pausesOnRetryAfter ? TicketTransfer.PLAIN : null;
+        return attemptReserve == null && !pausesOnRetryAfter && !scope.isByTenant() ? TicketTransfer.PLAIN : null;
     }
 
     @Override
@@ -144,6 +150,7 @@ final class RateLimitPolicy implements Policy {
         if (ticket == Admission.QUIET) {
             meters.asked(true);
         }
+        var _ = scope.argumentOf(run); // Fixes the tenant while the call has its caller's context.
         return new RateLimitLayer(this, run);
     }
 
@@ -168,23 +175,24 @@ final class RateLimitPolicy implements Policy {
     CompletableFuture<Long> request(Run run, long waitLimitNanos) {
         int permits = permits(run);
         if (maxWaitNanos == 0) {
-            return CompletableFuture.completedFuture(take(run.self(), run.key(), permits));
+            return CompletableFuture.completedFuture(take(run.self(), scope.argumentOf(run), permits));
         }
         CompletableFuture<Long> request = new CompletableFuture<>();
         // A retired limiter, that of an idle key, refuses the request; the next lookup replaces it.
         boolean queued;
         do {
-            queued = limiter(run.self(), run.key()).enqueue(request, permits, waitLimitNanos, environment.scheduler());
+            queued = limiter(run.self(), scope.argumentOf(run))
+                    .enqueue(request, permits, waitLimitNanos, environment.scheduler());
         } while (!queued);
         return request;
     }
 
     /** Requests a permit from the back end. The result is empty if the back end is down. */
     CompletableFuture<Optional<RateLimitStore.Reservation>> reserve(Run run, long waitLimitNanos) {
-        RateLimitSettings current = state.settings();
+        RateLimitSettings current = settingsOf(scope.argumentOf(run));
         RateLimitStore.PermitRequest request = new RateLimitStore.PermitRequest(
                 limit.name().strip(),
-                scope.isKeyed() ? scope.keyText(run.self(), run.key()) : "",
+                scope.isKeyed() ? scope.keyText(run.self(), scope.argumentOf(run)) : "",
                 current.value(),
                 Duration.ofNanos(current.windowNanos()),
                 current.type(),
@@ -192,9 +200,13 @@ final class RateLimitPolicy implements Policy {
         return RateLimitStores.of(environment).reserve(request, permits(run), site);
     }
 
+    private RateLimitSettings settingsOf(@Nullable Object key) {
+        return state instanceof KeyedLimiters keys ? keys.settingsOf(key) : state.settings();
+    }
+
     private int permits(Run run) {
         long permits = weight.of(run.arguments());
-        int value = state.settings().value();
+        int value = settingsOf(scope.argumentOf(run)).value();
         if (permits > value) {
             throw new RefusedCallException(scope + ": the call needs " + permits + " permits, and a window has " + value
                     + "; split the call, or raise value");
@@ -228,7 +240,7 @@ final class RateLimitPolicy implements Policy {
     private void pause(Run run, long nanos) {
         RateLimiter limiter;
         do {
-            limiter = limiterOrNull(run.self(), run.key());
+            limiter = limiterOrNull(run.self(), scope.argumentOf(run));
         } while (limiter != null && !limiter.pause(nanos));
     }
 
@@ -277,7 +289,7 @@ final class RateLimitPolicy implements Policy {
 
     /** Describes the limit that a rejected call has exceeded. */
     private String describeLimit() {
-        RateLimitSettings current = state.settings();
+        RateLimitSettings current = tenantValues.isEmpty() ? state.settings() : settingsOf(Contexts.tenant());
         String spacing = current.minSpacingNanos() == 0
                 ? ""
                 : ", or less than " + Nanos.text(current.minSpacingNanos()) + " apart";
@@ -325,8 +337,9 @@ final class RateLimitPolicy implements Policy {
     private record Keyed(RateLimitPolicy policy, CallScope scope, KeyedLimiters keys) implements Consuming {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
-            if (!keys.takeQuickly(scope.key(self, key))) {
-                policy.rejectUnlessTaken(policy.take(self, key, 1));
+            Object argument = scope.argument(key);
+            if (!keys.takeQuickly(scope.key(self, argument))) {
+                policy.rejectUnlessTaken(policy.take(self, argument, 1));
             }
             return QUIET;
         }
@@ -336,7 +349,7 @@ final class RateLimitPolicy implements Policy {
     private record Waiting(RateLimitPolicy policy, int permits) implements Consuming {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
-            RateLimiter limiter = policy.limiter(self, key);
+            RateLimiter limiter = policy.limiter(self, policy.scope.argument(key));
             // Waiting calls go first. Unlike take, poll counts no rejection, since the layer asks again.
             boolean taken = !limiter.hasWaiters() && limiter.poll(permits) == Limit.TAKEN;
             if (!taken || limiter.isRetired()) {

@@ -12,6 +12,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.PooledMethod;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.classify.HttpFailures;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.Event.FailedOver;
 import dev.reknit.runtime.event.InstanceEvent;
 import dev.reknit.runtime.input.Inputs;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,9 @@ import org.jspecify.annotations.Nullable;
  * credited.
  */
 final class Failover {
+    private static final int MAX_CAUSES = 10;
+
+    private final boolean hasTenant = !Contexts.tenant().isEmpty();
     private final Group group;
     private final FieldPlan plan;
     private final FieldPlan.Target target;
@@ -540,11 +546,20 @@ final class Failover {
     }
 
     private void blame(Choice choice, Fault fault, Throwable failure) {
-        if (choice.markJudged()) {
+        if (hasTenant && isThrottled(failure)) {
+            credit(choice); // The member has answered, and the quota may be that of one tenant.
+        } else if (choice.markJudged()) {
             // The share that may be ejected refers to the call's roster, which may be newer than the choice.
             health().failed(roster(), choice.record(), fault, failure, delayAskedBy(failure));
             requestEarlyRefresh();
         }
+    }
+
+    private static boolean isThrottled(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .map(each -> each instanceof ResultRejectedException rejected ? rejected.result() : each)
+                .anyMatch(each -> each != null && HttpFailures.isThrottled(each));
     }
 
     private void recordResponded(Choice choice) {

@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.BreakerScope;
 import dev.reknit.runtime.PlanContext;
+import dev.reknit.runtime.Run;
+import dev.reknit.runtime.context.Tenants;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import java.lang.reflect.Modifier;
@@ -43,16 +45,31 @@ public final class CallScope {
         if (scope == BreakerScope.INSTANCE
                 && Modifier.isStatic(context.method().method().getModifiers())) {
             throw new IllegalArgumentException(
-                    place + ": a static method has no instance; allowed: METHOD, CLASS, KEY");
+                    place + ": a static method has no instance; allowed: METHOD, CLASS, KEY, TENANT");
         }
         if (scope == BreakerScope.KEY && context.method().keyParameter() < 0) {
             throw new IllegalArgumentException(place + ": no parameter is marked as the key; mark one with @Key");
         }
     }
 
-    /** Returns whether there is separate state for each key or object. */
+    /** Returns whether there is separate state for each key, tenant or object. */
     public boolean isKeyed() {
-        return scope == BreakerScope.KEY || scope == BreakerScope.INSTANCE;
+        return scope != BreakerScope.METHOD && scope != BreakerScope.CLASS;
+    }
+
+    /** Returns the argument for {@link #key}: the tenant of this thread for that scope, otherwise the given key. */
+    public @Nullable Object argument(@Nullable Object key) {
+        return scope == BreakerScope.TENANT ? Tenants.require(this) : key;
+    }
+
+    /** Like {@link #argument}, for a call that may have left its caller's thread. */
+    public @Nullable Object argumentOf(Run run) {
+        return scope == BreakerScope.TENANT ? run.tenant(this) : run.key();
+    }
+
+    /** Returns whether each tenant has its own state. */
+    public boolean isByTenant() {
+        return scope == BreakerScope.TENANT;
     }
 
     /** Returns the state of the name, the class or the method, and creates it on first use. */
@@ -115,7 +132,9 @@ public final class CallScope {
      * may be a credential.
      */
     public String qualifier() {
-        return scope == BreakerScope.KEY ? " for this key" : isKeyed() ? " for this object" : "";
+        return scope == BreakerScope.KEY
+                ? " for this key"
+                : isByTenant() ? " for this tenant" : isKeyed() ? " for this object" : "";
     }
 
     @Override

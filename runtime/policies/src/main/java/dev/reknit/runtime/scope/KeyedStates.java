@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ public abstract class KeyedStates<S> {
     private record Entry<S>(Object key, int hash, S state) {}
 
     /** Creates the state of a new key. Called with this object's lock. */
-    protected abstract S create();
+    protected abstract S create(Object key);
 
     /**
      * Retires a state if it is idle, and returns whether it did. A thread that has just looked the state up must be
@@ -55,7 +56,7 @@ public abstract class KeyedStates<S> {
             if (entries.size() >= sweepAt) {
                 sweep();
             }
-            state = create();
+            state = create(key);
             entries.add(new Entry<>(key, key.hashCode(), state));
             states.put(key, state);
         }
@@ -82,6 +83,11 @@ public abstract class KeyedStates<S> {
     /** Returns the number of keys that have a state. */
     public final synchronized int size() {
         return entries.size();
+    }
+
+    /** Passes each key and its state to an action. */
+    protected final synchronized void forEach(BiConsumer<Object, S> action) {
+        entries.forEach(each -> action.accept(each.key, each.state));
     }
 
     /** Returns a snapshot of the states. */

@@ -56,7 +56,7 @@ final class Scopes {
                     annotationUse,
                     "scope",
                     policy.value("scope"),
-                    "METHOD, CLASS, KEY",
+                    "METHOD, CLASS, KEY, TENANT",
                     "needs an object, and " + method.display() + " is static");
         }
     }

@@ -79,9 +79,10 @@ final class ServiceArguments {
                         .distinct()
                         .forEach(field -> problems.error(
                                 workflow,
-                                "passes the field " + field.name() + " to the step " + call.use.name()
-                                        + ", whose changes to that object a replay would repeat; let the step read"
-                                        + " the field itself, or annotate the class of the service with @Ephemeral"));
+                                "passes the field " + field.name() + " of "
+                                        + field.owner().replaceFirst(".*/", "") + " to the step " + call.use.name()
+                                        + ", whose changes to that object a replay would repeat; let the step read the field itself, or pass"
+                                        + " a copy, or keep the object in a final field of the workflow's class"));
             }
         }
     }

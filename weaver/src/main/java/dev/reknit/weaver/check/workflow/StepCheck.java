@@ -68,8 +68,9 @@ public final class StepCheck implements Check {
                 .findFirst()
                 .ifPresent(each -> problems.error(
                         step,
-                        "calls " + each.guarded().name() + ", whose changes a crash would repeat; annotate "
-                                + step.guarded().name() + " with @Atomic, so that they commit with its record, or with"
+                        "calls " + each.guarded().name() + ", which a crash would repeat; annotate "
+                                + step.guarded().name()
+                                + " with @Atomic, so that the call commits with its record, or with"
                                 + " @Idempotent if a repetition is harmless"));
     }
 

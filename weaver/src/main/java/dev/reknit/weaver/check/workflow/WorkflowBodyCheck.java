@@ -62,6 +62,7 @@ final class WorkflowBodyCheck {
         new ParallelSteps(annotationUse, calls).check(body, problems);
         new DeferredLambdas(annotationUse, calls).check(body, problems);
         new ServiceArguments(annotationUse, calls, body).check(problems);
+        new ScopedReads(annotationUse, calls).check(body, problems);
         checkWaits();
         checkHandlers();
         checkFields();

@@ -167,7 +167,7 @@ final class CircuitBreakerCases {
 
         @CircuitBreaker(scope = BreakerScope.INSTANCE)
         @Expect("error: @CircuitBreaker.scope = INSTANCE: needs an object, and noInstance() is static;"
-                + " allowed: METHOD, CLASS, KEY")
+                + " allowed: METHOD, CLASS, KEY, TENANT")
         static void noInstance() {}
     }
 

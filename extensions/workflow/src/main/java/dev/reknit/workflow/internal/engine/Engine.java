@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.LoggedFailure;
@@ -241,7 +242,7 @@ public final class Engine implements RunOwner {
                 // With this flag, the next worker that frees a slot wakes the poller.
                 pool.mayHaveDueRuns.set(true);
             } else if (pool.mayHaveDueRuns.getAndSet(false)) {
-                claimAndStart(versions, free);
+                claimFairly(pool, versions, free);
             } else {
                 withoutBacklog.putAll(versions);
             }
@@ -291,15 +292,39 @@ public final class Engine implements RunOwner {
         return ready;
     }
 
+    private void claimFairly(Workers pool, Map<String, ServedWorkflow> versions, int free) {
+        if (!Contexts.hasTenants()) {
+            claimAndStart(versions, free);
+            return;
+        }
+        int started = 0;
+        Map<String, Integer> shares = pool.shares().divide(store, versions.keySet(), free);
+        for (Map.Entry<String, Integer> each : shares.entrySet()) {
+            started += start(
+                    versions, store.claim(versions.keySet(), each.getKey(), each.getValue(), suspect.get() == null));
+        }
+        if (started == 0 && !shares.isEmpty()) {
+            claimAndStart(versions, free); // Those tenants have only runs that cannot be claimed now.
+        } else if (started > 0) {
+            pool.mayHaveDueRuns.set(true);
+            pollerWakeups.release();
+            upkeep.markCountsStale();
+        }
+    }
+
     private void claimAndStart(Map<String, ServedWorkflow> versions, int limit) {
         List<StoredRun> runs =
                 limit == 0 ? List.of() : store.claim(versions.keySet(), limit, /* oneSuspect= */ suspect.get() == null);
+        if (start(versions, runs) == limit) { // More runs may be due.
+            versions.values().forEach(each -> wake(each.operation.name()));
+        }
+    }
+
+    private int start(Map<String, ServedWorkflow> versions, List<StoredRun> runs) {
         claimedVersions = versions;
         claimed = runs;
         startClaimed();
-        if (runs.size() == limit) { // More runs may be due.
-            versions.values().forEach(each -> wake(each.operation.name()));
-        }
+        return runs.size();
     }
 
     /** Starts the runs of the last claim. If heap or threads run out, the next dispatch starts the rest. */
@@ -308,7 +333,8 @@ public final class Engine implements RunOwner {
             StoredRun run = claimed.get(nextToStart);
             ServedWorkflow workflow = Objects.requireNonNull(claimedVersions.get(run.workflow()));
             attended.put(run, run.id());
-            workersOf(workflow).execute(tests.inBackground(prepareExecution(run, workflow)), () -> {
+            Workers pool = workersOf(workflow);
+            pool.execute(run, tests.inBackground(prepareExecution(run, workflow)), () -> {
                 attended.remove(run);
                 clearSuspect(run);
             });

@@ -112,7 +112,8 @@ final class QueueDispatcher {
         StoredRun run = engine.served
                 .getOrDefault(workflow.operation.name() + "#" + call.version(), workflow)
                 .newRun(UUID.randomUUID(), message.key(), RunState.RUNNING, now, /* claims= */ 0)
-                .withVersion(call.version());
+                .withVersion(call.version())
+                .withTenant(call.tenant());
         StoredRecord start = workflow.startRecord(now, call.start());
         try {
             store.together(() -> {

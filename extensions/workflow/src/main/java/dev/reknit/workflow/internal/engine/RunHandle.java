@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal.engine;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.Delivery;
@@ -308,13 +309,16 @@ public final class RunHandle implements WorkflowRun {
                     throw gaveUp();
                 }
                 // Without a version to execute, this thread only waits.
-                ServedWorkflow version = executes ? engine.served.get(current.workflow()) : null;
+                boolean hasOtherTenant =
+                        current.tenant().isEmpty() && !Contexts.tenant().isEmpty();
+                ServedWorkflow version = executes && !hasOtherTenant ? engine.served.get(current.workflow()) : null;
                 long dueInMillis = current.due() - store.now();
                 engine.attended.put(executionEnded, current.id());
                 StoredRun claimed = version != null && dueInMillis <= 0 ? store.claim(name(), key()) : null;
                 if (version != null && claimed != null) {
                     engine.attended.put(executionEnded, claimed.id()); // Another run may have taken the key.
-                    outcome = version.execute(claimed, /* start= */ null, /* background= */ false);
+                    Outcome reached = version.execute(claimed, /* start= */ null, /* background= */ false);
+                    outcome = claimed.tenant().equals(current.tenant()) ? reached : null;
                 } else {
                     engine.attended.remove(executionEnded);
                     long skippedNanos = waitOnce(current, dueInMillis, leftNanos, executes, executionEnded);

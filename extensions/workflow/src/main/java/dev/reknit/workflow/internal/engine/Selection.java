@@ -18,33 +18,42 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@code Workflows.runs}: finds the runs that match a filter in all open stores, and acts on them. */
 public record Selection(
-        List<Engine> engines, String name, @Nullable RunState state, String keyPart, long since)
+        List<Engine> engines, String name, @Nullable RunState state, String keyPart, long since, String tenant)
         implements RunSelection {
     @Override
     public RunSelection named(String workflow) {
         if (workflow.isEmpty()) {
             throw Misuse.wrongArgument("The name of the workflow is empty. Omit named() to select all");
         }
-        return new Selection(engines, workflow, state, keyPart, since);
+        return new Selection(engines, workflow, state, keyPart, since, tenant);
     }
 
     @Override
     public RunSelection inState(RunState wanted) {
-        return new Selection(engines, name, Objects.requireNonNull(wanted), keyPart, since);
+        return new Selection(engines, name, Objects.requireNonNull(wanted), keyPart, since, tenant);
     }
 
     @Override
     public RunSelection keyContaining(String part) {
-        return new Selection(engines, name, state, part, since);
+        return new Selection(engines, name, state, part, since, tenant);
     }
 
     @Override
     public RunSelection changedSince(Instant time) {
-        return new Selection(engines, name, state, keyPart, time.toEpochMilli());
+        return new Selection(engines, name, state, keyPart, time.toEpochMilli(), tenant);
+    }
+
+    @Override
+    public RunSelection ofTenant(String other) {
+        if (other.isEmpty()) {
+            throw Misuse.wrongArgument("The tenant is empty. Omit ofTenant(), and bind no tenant, to select all");
+        }
+        return new Selection(engines, name, state, keyPart, since, other);
     }
 
     private Query query(boolean newestFirst) {
-        return new Query(name, state, keyPart, since, /* retrying= */ false, newestFirst, /* after= */ null);
+        return new Query(name, state, keyPart, since, /* retrying= */ false, newestFirst, /* after= */ null)
+                .ofTenant(tenant);
     }
 
     @Override

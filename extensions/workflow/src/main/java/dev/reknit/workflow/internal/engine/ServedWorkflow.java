@@ -11,6 +11,7 @@ import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.execution.Operation;
 import dev.reknit.workflow.internal.execution.Outcome;
+import dev.reknit.workflow.internal.execution.RunTenants;
 import dev.reknit.workflow.internal.execution.RunTrace;
 import dev.reknit.workflow.internal.execution.WorkflowVersion;
 import dev.reknit.workflow.internal.history.QueuedStart;
@@ -107,7 +108,7 @@ public final class ServedWorkflow extends WorkflowVersion {
         // Fails before anything is stored if the arguments cannot be read back.
         Object[] decodedArguments = decodeArguments(payload);
         long now = engine.store.now();
-        StoredRecord start = startRecord(now, TraceContexts.add(payload, RunTrace.start(this, key)));
+        StoredRecord start = startRecord(now, TraceContexts.addToStart(payload, RunTrace.start(this, key)));
         // A run that this thread executes is inserted as already claimed.
         StoredRun fresh = newRun(
                 id, key, executesHere ? RunState.RUNNING : RunState.WAITING, now, /* claims= */ executesHere ? 1 : 0);
@@ -127,6 +128,9 @@ public final class ServedWorkflow extends WorkflowVersion {
                 return new RunHandle(this, holder, /* known= */ null);
             }
             boolean isFree = freesKey(holder);
+            if (!isFree && !holder.isVisibleTo(fresh.tenant())) {
+                throw RunTenants.keyInUse(holder);
+            }
             boolean isBeingCancelled = holder.cancelled() && !holder.state().hasEnded();
             if (isFree && !holder.equals(replaced)) {
                 replaced = holder;
@@ -203,6 +207,7 @@ public final class ServedWorkflow extends WorkflowVersion {
 
     /** Sends a message to the run with a key. */
     public Delivery send(String key, String topic, Object payload, String id) {
+        checkTenantOfKey(key);
         byte[] bytes = TraceContexts.add(encodeMessage(payload), RunTrace.send(this, key, topic));
         long now = engine.store.now();
         String name = operation.name();
@@ -223,13 +228,18 @@ public final class ServedWorkflow extends WorkflowVersion {
     /** Queues a message for the key of a call, and starts a run with that call if the key needs one. */
     public Delivery sendOrStart(@Nullable Object[] arguments, String topic, Object payload, String id) {
         RunStore.Address to = new RunStore.Address(operation.name(), operation.key(arguments));
+        checkTenantOfKey(to.key());
         byte[] start = startPayload(arguments);
         operation.values.decode(start, 0); // Fails before anything is stored if the arguments cannot be read back.
         byte[] value = encodeMessage(payload);
         String sender = RunTrace.send(this, to.key(), topic);
         int version = operation.workflow().version();
-        byte[] bytes =
-                new QueuedStart(version, TraceContexts.add(start, sender), TraceContexts.add(value, sender)).encode();
+        byte[] bytes = new QueuedStart(
+                        version,
+                        currentTenant(),
+                        TraceContexts.addToStart(start, sender),
+                        TraceContexts.add(value, sender))
+                .encode();
         String queue = to.name() + Message.QUEUED;
         UUID hash = WaitRecords.hash(queue, to.key(), topic, id);
         Message message = new Message(hash, queue, to.key(), topic, engine.store.now(), Message.UNSPENT, bytes);
@@ -246,6 +256,13 @@ public final class ServedWorkflow extends WorkflowVersion {
         return delivery;
     }
 
+    private void checkTenantOfKey(String key) {
+        StoredRun holder = currentTenant().isEmpty() ? null : engine.store.findInTransaction(operation.name(), key);
+        if (holder != null && !freesKey(holder) && !holder.isVisibleTo(currentTenant())) {
+            throw RunTenants.keyInUse(holder);
+        }
+    }
+
     private byte[] encodeMessage(Object payload) {
         Values values = operation.valuesOf(payload.getClass());
         byte[] bytes = Misuses.checking(() -> values.encode(payload));
@@ -260,7 +277,20 @@ public final class ServedWorkflow extends WorkflowVersion {
     @Nullable
     Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
         Execution first = new Execution(this, run, background);
-        return first.<@Nullable Outcome>inEitherOrder(each -> execute(each, each == first ? start : null));
+        return this.<@Nullable Outcome>withTenantOf(
+                run,
+                () -> tryReadStart(run),
+                () -> first.<@Nullable Outcome>inEitherOrder(each -> execute(each, each == first ? start : null)));
+    }
+
+    /** The execution reads the history again, and then handles an outage. */
+    private @Nullable StoredRecord tryReadStart(StoredRun run) {
+        try {
+            return engine.store.start(run);
+        } catch (RuntimeException outage) {
+            engine.report(outage);
+            return null;
+        }
     }
 
     private @Nullable Outcome execute(Execution execution, @Nullable StoredRecord start) {

@@ -1,7 +1,9 @@
 package dev.reknit.workflow.internal.engine;
 
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Simulation;
+import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.execution.RunOwner.Wait;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -35,6 +37,9 @@ final class Workers {
     /** Whether runs may be due, so that a claim should be attempted for each free slot. */
     final AtomicBoolean mayHaveDueRuns = new AtomicBoolean();
 
+    /** Null unless the application has tenants. */
+    private @Nullable FairShares shares;
+
     private final ThreadPoolExecutor threads;
     private final Runnable onFreeSlot;
     private final @Nullable Simulation simulation;
@@ -66,17 +71,29 @@ final class Workers {
         resizePool();
     }
 
+    synchronized FairShares shares() {
+        if (shares == null) {
+            shares = new FairShares();
+        }
+        return shares;
+    }
+
     synchronized int free() {
         return Math.max(0, slots - active);
     }
 
     /** Executes a task in a slot. Only one thread calls it, after {@link #free} has reported a slot. */
-    void execute(Runnable task, Runnable atEnd) {
+    void execute(StoredRun run, Runnable task, Runnable atEnd) {
+        Runnable noteEnd = Contexts.hasTenants() ? shares().noteStart(run) : () -> {};
         adjustCounts(/* moreActive= */ 1, /* moreWaiting= */ 0);
         try {
-            Runnable inSlot = () -> run(task, atEnd);
+            Runnable inSlot = () -> run(task, () -> {
+                atEnd.run();
+                noteEnd.run();
+            });
             threads.execute(simulation == null ? inSlot : simulation.inBackground(inSlot));
         } catch (RuntimeException | Error noThread) {
+            noteEnd.run();
             adjustCounts(/* moreActive= */ -1, /* moreWaiting= */ 0);
             throw noThread;
         }

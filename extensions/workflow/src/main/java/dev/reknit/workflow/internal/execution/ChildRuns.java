@@ -132,7 +132,8 @@ public final class ChildRuns {
         String key = served.operation.hasKey() ? call.key(execution) : id.toString();
         // This process owns the child within the commit, so that it can append the link.
         StoredRun child = served.newRun(id, key, RunState.RUNNING, now, /* claims= */ 0);
-        byte[] payload = TraceContexts.add(call.encode(execution), execution.trace.startChild(child.name(), key));
+        byte[] payload =
+                TraceContexts.addToStart(call.encode(execution), execution.trace.startChild(child.name(), key));
         StoredRecord start = served.startRecord(now, payload);
         StoredRecord link = new ParentLink(execution.run.name(), execution.run.key(), /* attempt= */ 1).toRecord(now);
         byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});

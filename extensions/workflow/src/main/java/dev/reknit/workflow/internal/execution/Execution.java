@@ -183,6 +183,7 @@ public sealed class Execution permits ItemExecution {
             waits.openMailbox();
             loadHistory(start);
             trace.enter();
+            served.checkTenantOf(this);
             ResumptionLimits.check(this);
             Optional.ofNullable(history.last()).ifPresent(patches::inferFromLastRecord);
             recordRetryOfBlockingStep();
@@ -271,7 +272,8 @@ public sealed class Execution permits ItemExecution {
      * writes nothing.
      */
     public Verified verify(List<StoredRecord> saved) {
-        return inEitherOrder(each -> new Verified(each, each.asCurrent(() -> each.replayOnly(saved))));
+        Function<Execution, Verified> pass = each -> new Verified(each, each.asCurrent(() -> each.replayOnly(saved)));
+        return served.withTenantOf(run, saved::getFirst, () -> inEitherOrder(pass));
     }
 
     private Halt replayOnly(List<StoredRecord> saved) {
@@ -487,9 +489,8 @@ public sealed class Execution permits ItemExecution {
 
     /** Rereads whether the run is cancelled, and halts if the run has another owner. */
     void refresh() {
-        if (accessStore(this::findOwned)
-                .orElseThrow(() -> suspend(new FencedException(run)))
-                .cancelled()) {
+        StoredRun owned = accessStore(this::findOwned).orElseThrow(() -> suspend(new FencedException(run)));
+        if (owned.cancelled()) {
             noteCancelled();
         }
     }
@@ -690,10 +691,9 @@ public sealed class Execution permits ItemExecution {
     }
 
     /** A hook may throw an error to simulate a crash at a record. */
-    private void notifyTestHooks(int record, boolean durable) {
+    private void notifyTestHooks(int at, boolean durable) {
         try {
-            int index = (int) (earlierRecords() + record);
-            Hooks.LISTENERS.forEach(each -> each.onRecord(run.name(), run.key(), index, durable));
+            Hooks.LISTENERS.forEach(each -> each.onRecord(run.name(), run.key(), (int) earlierRecords() + at, durable));
         } catch (Error crash) {
             throw suspend(crash);
         }

@@ -22,7 +22,7 @@ final class ItemExecution extends Execution {
             new StoredRecord(0, 0, Kind.END, "the end of a map", 0, 0, "", EMPTY);
 
     private final MapCall map;
-    private final Execution outer;
+    final Execution outer;
     private final int itemPosition;
     private final boolean wasFinished;
     private final boolean mayHaveBegun;

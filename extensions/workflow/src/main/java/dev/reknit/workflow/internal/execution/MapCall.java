@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal.execution;
 
+import dev.reknit.runtime.journal.WorkflowHooks;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.Misuse;
@@ -47,7 +48,7 @@ public final class MapCall {
     private final Function function;
     private final boolean keepsResults;
 
-    /** Whether the function has no way to change the data of the body, so that a replay may omit its calls. */
+    /** Whether the function is a reference to a step and the items are immutable, so that a replay may omit its calls. */
     private final boolean isInert;
 
     private final List<List<StoredRecord>> stored;
@@ -128,8 +129,8 @@ public final class MapCall {
         if (start.kind() != Kind.MAP || start.attempt() != items.length) {
             throw execution.blockAsMisfit("its map had " + start.attempt() + " items, and has " + items.length, null);
         }
-        boolean isInert = Immutables.capturesOnlyValues(original, execution.served.receiver)
-                && Arrays.stream(items).allMatch(Immutables::isValue);
+        boolean isInert =
+                WorkflowHooks.isStepReference(original) && Arrays.stream(items).allMatch(Immutables::isValue);
         return new MapCall(execution, position, items, function, keepsResults, isInert).run(concurrency, isNew);
     }
 

@@ -5,6 +5,7 @@ import dev.reknit.runtime.RunTracing;
 import dev.reknit.runtime.RunTracing.Span;
 import dev.reknit.runtime.RunTracing.Tracer;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Providers;
@@ -155,7 +156,10 @@ public final class RunTrace {
     }
 
     private static Map<String, Object> attributes(String workflow, String key) {
-        return Map.of("reknit.workflow", workflow, "reknit.key", key);
+        String tenant = Contexts.tenant();
+        return tenant.isEmpty()
+                ? Map.of("reknit.workflow", workflow, "reknit.key", key)
+                : Map.of("reknit.workflow", workflow, "reknit.key", key, "reknit.tenant", tenant);
     }
 
     private static String ended(Span span) {

@@ -262,7 +262,8 @@ public final class StepCall implements DurableAttempts {
                         Stream.of(execution.served.receiver, operation.method.getDeclaringClass()),
                         Stream.ofNullable(self))
                 .toList();
-        return new ArgumentChanges(isUndoCall() ? new Object[0] : arguments, operation.values, receivers, execution);
+        Execution ofRun = execution instanceof ItemExecution item ? item.outer : execution;
+        return new ArgumentChanges(isUndoCall() ? new Object[0] : arguments, operation.values, receivers, ofRun);
     }
 
     /** Changes the arguments as the step had done when it wrote a record. */

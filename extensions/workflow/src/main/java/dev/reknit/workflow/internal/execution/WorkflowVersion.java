@@ -1,5 +1,7 @@
 package dev.reknit.workflow.internal.execution;
 
+import dev.reknit.runtime.context.Contexts;
+import dev.reknit.runtime.context.Tenants;
 import dev.reknit.runtime.journal.commands.WorkflowBody;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord;
@@ -10,6 +12,7 @@ import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Misuses;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One version of a workflow method, with the object on which its runs execute. Thread-safe. */
@@ -33,6 +36,9 @@ public abstract class WorkflowVersion {
     final Function<Execution, TestSupport.Mocks> mocks;
 
     private volatile boolean hasQueues;
+
+    /** Whether the class that declares the tenant of the stored runs is known to be initialized. */
+    volatile boolean hasInitializedTenant;
 
     protected WorkflowVersion(RunOwner owner, Operation operation, Object receiver) {
         this.owner = owner;
@@ -72,6 +78,24 @@ public abstract class WorkflowVersion {
                 /* index= */ 0, /* position= */ 0, Kind.START, type, time, /* attempt= */ 0, "", payload);
     }
 
+    /** Returns the tenant of this thread, or rejects one that cannot be stored. */
+    protected static String currentTenant() {
+        String tenant = Contexts.tenant();
+        return tenant.isEmpty() ? tenant : Tenants.checked(tenant);
+    }
+
+    /** Calls a task with the tenant of a run, whose first record is read only if that is needed. */
+    protected <T extends @Nullable Object> T withTenantOf(
+            StoredRun run, Supplier<@Nullable StoredRecord> start, Supplier<T> task) {
+        return run.tenant().equals(Contexts.tenant()) ? task.get() : RunTenants.call(this, run, start, task);
+    }
+
+    void checkTenantOf(Execution execution) {
+        if (!execution.run.tenant().equals(Contexts.tenant())) {
+            throw RunTenants.block(execution);
+        }
+    }
+
     /** Throws if no run of this workflow may be created. */
     protected abstract void checkMayStart();
 
@@ -79,7 +103,8 @@ public abstract class WorkflowVersion {
     public StoredRun newRun(UUID id, String key, RunState state, long now, int claims) {
         int version = operation.workflow().version();
         String mark = claims == 0 ? "" : patchMark;
-        return new StoredRun(operation.name(), key, id, version, state, now, now, keep, claims, claims, false, mark);
+        return new StoredRun(operation.name(), key, id, version, state, now, now, keep, claims, claims, false, mark)
+                .withTenant(currentTenant());
     }
 
     /**

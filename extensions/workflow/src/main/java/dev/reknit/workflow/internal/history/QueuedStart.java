@@ -3,35 +3,40 @@ package dev.reknit.workflow.internal.history;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
  * The payload of a message of {@code Workflows.sendOrStart}.
  *
  * @param version of the workflow whose run the message may start
+ * @param tenant of the sender; empty for none. 0.1.0-M12 cannot decode a message with one, and so starts no run
  * @param start the payload of that run's first record
  * @param value what {@code Workflows.receive} decodes
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-public record QueuedStart(int version, byte[] start, byte[] value) {
+public record QueuedStart(int version, String tenant, byte[] start, byte[] value) {
     private static final String RECORD_NAME = "start by sendOrStart";
 
     public byte[] encode() {
-        return ByteBuffer.allocate(2 * Integer.BYTES + start.length + value.length)
-                .putInt(version)
-                .putInt(start.length)
-                .put(start)
-                .put(value)
-                .array();
+        byte[] name = tenant.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer bytes = ByteBuffer.allocate(
+                        (name.length == 0 ? 2 : 3) * Integer.BYTES + name.length + start.length + value.length)
+                .putInt(version);
+        if (name.length > 0) {
+            bytes.putInt(-name.length).put(name);
+        }
+        return bytes.putInt(start.length).put(start).put(value).array();
     }
 
     public static QueuedStart decode(byte[] payload) {
         ByteBuffer bytes = ByteBuffer.wrap(payload);
         int version = bytes.getInt();
-        byte[] start = new byte[bytes.getInt()];
+        byte[] name = new byte[bytes.getInt(bytes.position()) < 0 ? -bytes.getInt() : 0];
+        byte[] start = new byte[bytes.get(name).getInt()];
         byte[] value = new byte[bytes.remaining() - start.length];
         bytes.get(start).get(value);
-        return new QueuedStart(version, start, value);
+        return new QueuedStart(version, new String(name, StandardCharsets.UTF_8), start, value);
     }
 
     /**

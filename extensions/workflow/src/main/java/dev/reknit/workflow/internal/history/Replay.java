@@ -214,6 +214,15 @@ public final class Replay {
         return map == null ? "" : " (at index " + (position - map.firstPosition()) + " of a map)";
     }
 
+    /**
+     * Returns the name by which an operator completes a step. In a map it has the index of the item, since a repeated
+     * command would otherwise complete the next item.
+     */
+    public String label(BlockedStep step) {
+        MapRecords map = ofRun.mapAt(step.position());
+        return map == null ? step.name() : step.name() + ":" + (step.position() - map.firstPosition());
+    }
+
     // ---- Steps in another order
 
     /** Returns whether the next record is that of a step, but not of the given call. */

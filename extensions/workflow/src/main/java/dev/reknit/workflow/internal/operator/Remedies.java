@@ -8,6 +8,7 @@ import dev.reknit.workflow.internal.history.BlockedStep;
 import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.MapRecords;
 import dev.reknit.workflow.internal.history.ParentLink;
+import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.store.RunReader.Remedy;
 import dev.reknit.workflow.internal.store.RunReason;
@@ -133,14 +134,18 @@ public record Remedies(String name, String key, RunReason reason, List<StoredRec
     private Remedy complete(String condition, BlockedStep call) {
         String effect = condition + ": continue without executing " + call.name();
         if (call.type().equals(BlockedStep.VOID)) {
-            return confirmed(effect, COMPLETE, laterSteps(), "", call.name());
+            return confirmed(effect, COMPLETE, laterSteps(), "", new Replay(history).label(call));
         }
         String option = VALUE_OPTIONS.getOrDefault(call.type(), VALUE);
         String hint = option.equals(VALUE)
                 ? "--null or --string=TEXT (WorkflowRun.complete takes any object)"
                 : option + "=…";
         return confirmed(
-                effect + ", with its result as VALUE, such as " + hint, COMPLETE, laterSteps(), option, call.name());
+                effect + ", with its result as VALUE, such as " + hint,
+                COMPLETE,
+                laterSteps(),
+                option,
+                new Replay(history).label(call));
     }
 
     private String laterSteps() {

@@ -54,7 +54,8 @@ public final class RunViews {
                 run.created(),
                 run.due(),
                 run.cancelled(),
-                RunReason.of(run).withoutMarks().text());
+                RunReason.of(run).withoutMarks().text(),
+                run.tenant());
     }
 
     public static Entry of(StoredRecord record) {

@@ -8,6 +8,7 @@ import dev.reknit.workflow.internal.FencedException;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.BlockedStep;
+import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.store.RunStore;
@@ -45,8 +46,9 @@ public final class StepCompletion {
         if (found == null) {
             throw refusal(run, "Its records name no step to complete. Fix the cause, and retry it.");
         }
-        if (!found.name().equals(name)) {
-            throw refusal(run, "The step to complete is " + found.name() + ", not " + name + ".");
+        String expected = new Replay(history).label(found);
+        if (!expected.equals(name)) {
+            throw refusal(run, "The step to complete is " + expected + ", not " + name + ".");
         }
         List<String> later = RetryRules.stepsAfterBlockingStep(history);
         if (!later.isEmpty() && !force) {

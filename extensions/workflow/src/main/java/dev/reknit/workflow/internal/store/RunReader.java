@@ -56,7 +56,22 @@ public interface RunReader {
             long created,
             long due,
             boolean cancelled,
-            String reason) {}
+            String reason,
+            String tenant) {
+        /** Creates a run without a tenant. */
+        @ConstructorParameters({"name", "key", "version", "state", "created", "due", "cancelled", "reason"})
+        public Run(
+                String name,
+                String key,
+                int version,
+                RunState state,
+                long created,
+                long due,
+                boolean cancelled,
+                String reason) {
+            this(name, key, version, state, created, due, cancelled, reason, /* tenant= */ "");
+        }
+    }
 
     /** The visible part of a {@link StoredRecord}. */
     record Entry(int position, String kind, String name, long time, int attempt, String error) {}
@@ -89,6 +104,7 @@ public interface RunReader {
      * @param after the last run of the previous page
      * @param until the latest time of the latest record
      * @param ignoresCase whether the key may contain {@code keyPart} in another case
+     * @param tenant of the runs; empty for all
      */
     record Query(
             String name,
@@ -99,7 +115,33 @@ public interface RunReader {
             boolean newestFirst,
             @Nullable Run after,
             long until,
-            boolean ignoresCase) {
+            boolean ignoresCase,
+            String tenant) {
+        /** Creates a query for all tenants. */
+        @ConstructorParameters({
+            "name",
+            "state",
+            "keyPart",
+            "since",
+            "retrying",
+            "newestFirst",
+            "after",
+            "until",
+            "ignoresCase"
+        })
+        public Query(
+                String name,
+                @Nullable RunState state,
+                String keyPart,
+                long since,
+                boolean retrying,
+                boolean newestFirst,
+                @Nullable Run after,
+                long until,
+                boolean ignoresCase) {
+            this(name, state, keyPart, since, retrying, newestFirst, after, until, ignoresCase, /* tenant= */ "");
+        }
+
         /** Creates a query without an upper limit of time, which distinguishes upper and lower case. */
         @ConstructorParameters({"name", "state", "keyPart", "since", "retrying", "newestFirst", "after"})
         public Query(
@@ -115,7 +157,11 @@ public interface RunReader {
 
         /** Returns the query for the page after a run. */
         public Query following(Run last) {
-            return new Query(name, state, keyPart, since, retrying, newestFirst, last, until, ignoresCase);
+            return new Query(name, state, keyPart, since, retrying, newestFirst, last, until, ignoresCase, tenant);
+        }
+
+        public Query ofTenant(String other) {
+            return new Query(name, state, keyPart, since, retrying, newestFirst, after, until, ignoresCase, other);
         }
 
         /** Returns whether a key contains a string, in the case that this query requires. */
@@ -143,6 +189,7 @@ public interface RunReader {
         public boolean matches(Run run, long changed) {
             return (name.isEmpty() || name.equals(run.name()))
                     && (state == null || state == run.state())
+                    && (tenant.isEmpty() || tenant.equals(run.tenant()))
                     && contains(run.key(), keyPart)
                     && changed >= since
                     && changed <= until

@@ -10,12 +10,14 @@ import dev.reknit.workflow.internal.FencedException;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,6 +138,29 @@ public interface RunStore extends AutoCloseable {
      *     run is claimed
      */
     List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect);
+
+    /** Like the other {@code claim}, for the runs of one tenant, or those without one if the tenant is empty. */
+    List<StoredRun> claim(Set<String> workflows, String tenant, int limit, boolean oneSuspect);
+
+    /**
+     * Returns tenants that have runs to claim, in their cyclic order after the given one, without reading all those
+     * runs. The empty tenant stands for the runs without one.
+     */
+    List<String> dueTenants(Set<String> workflows, String after, int limit);
+
+    /** Returns the result of {@link #dueTenants}, given tenants that include it. */
+    static List<String> inCyclicOrder(Stream<String> tenants, String after, int limit) {
+        return tenants.distinct()
+                .sorted(Comparator.comparing((String each) -> each.compareTo(after) <= 0)
+                        .thenComparing(Comparator.naturalOrder()))
+                .limit(limit)
+                .toList();
+    }
+
+    /** Like {@link #find}, but needs no second connection in a transaction of the application. */
+    default @Nullable StoredRun findInTransaction(String name, String key) {
+        return find(name, key);
+    }
 
     /**
      * Claims the given run if it is active, due and without a live owner, and the store is not paused; otherwise

@@ -65,19 +65,7 @@ final class SimulatedRuns implements Simulation.Source {
 
     void remember(
             StoredRun run, RunState state, long expires, String reason, StoredRecord last, List<StoredRecord> history) {
-        StoredRun row = new StoredRun(
-                run.name(),
-                run.key(),
-                run.id(),
-                run.version(),
-                state,
-                run.created(),
-                expires,
-                run.keep(),
-                run.epoch(),
-                /* claims= */ 0,
-                run.cancelled(),
-                reason);
+        StoredRun row = run.changed(state, expires, run.epoch(), /* claims= */ 0, reason);
         ended.put(
                 run.id(),
                 new Ended(row, last, PublishRecords.latest(history).stream().toList()));

@@ -1,10 +1,7 @@
 package dev.reknit.workflow.internal.values;
 
-import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.CopyRules;
-import java.lang.reflect.Field;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Recognizes the data that no code can change. Any other object counts as mutable. */
@@ -19,17 +16,5 @@ public final class Immutables {
     /** Returns whether a value is the given object, or another box of the same simple value. */
     public static boolean isSame(@Nullable Object value, @Nullable Object other) {
         return value == other || (value != null && Serializers.isInline(value) && value.equals(other));
-    }
-
-    /** Returns whether a function is a lambda that has captured only values, and perhaps a receiver. */
-    public static boolean capturesOnlyValues(Object function, Object receiver) {
-        return function.getClass().isHidden()
-                && Stream.of(function.getClass().getDeclaredFields())
-                        .allMatch(each -> each.trySetAccessible() && holdsValue(each, function, receiver));
-    }
-
-    private static boolean holdsValue(Field field, Object function, Object receiver) {
-        Object captured = Instances.get(field, function);
-        return captured == receiver || isValue(captured);
     }
 }

@@ -1,5 +1,7 @@
 package dev.reknit.workflow.internal.values;
 
+import dev.reknit.runtime.context.Contexts;
+import dev.reknit.runtime.context.Tenants;
 import dev.reknit.runtime.encoding.read.CallDecoding;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.write.CallEncoding;
@@ -13,7 +15,22 @@ import java.util.List;
  * process that does not trace, or runs an earlier release, reads the value as usual.
  */
 public final class TraceContexts {
+    /** Begins the last line of the note of a start for a tenant. */
+    private static final String TENANT_CLASS = "\ntenant-class: ";
+
     private TraceContexts() {}
+
+    /** Like {@link #add}, for the arguments of a run. Also notes the class that declares the current tenant. */
+    public static byte[] addToStart(byte[] arguments, String context) {
+        return add(
+                arguments, Contexts.tenant().isEmpty() ? context : context + TENANT_CLASS + Tenants.declaringClass());
+    }
+
+    /** Returns the class that has declared the tenant of a run; empty if the run has none. */
+    public static String tenantClassIn(byte[] start) {
+        String[] parts = note(start, 0).split(TENANT_CLASS, -1);
+        return parts.length > 1 ? parts[1] : "";
+    }
 
     /** Returns an encoded value, which is not null, with a context. An empty context leaves the bytes as they are. */
     public static byte[] add(byte[] value, String context) {
@@ -29,6 +46,10 @@ public final class TraceContexts {
 
     /** Returns the context of the value that begins at an offset of a payload; empty if it has none. */
     public static String in(byte[] payload, int from) {
+        return note(payload, from).split(TENANT_CLASS, -1)[0];
+    }
+
+    private static String note(byte[] payload, int from) {
         try {
             int valueOffset = from + Integer.BYTES + ByteBuffer.wrap(payload).getInt(from);
             CallDecoding decoding = new CallDecoding(StateTypes.of(null, List.of()));

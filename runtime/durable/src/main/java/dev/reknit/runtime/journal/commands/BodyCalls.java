@@ -29,7 +29,7 @@ public final class BodyCalls {
                 "map forEach startChild awaitFirst sleep receive reply publish patched continueWith");
         add(Rule.HARMLESS, "Workflows", "isReplaying isCancelled");
         add(Rule.HARMLESS, "WorkflowRun", "name key");
-        add(Rule.HARMLESS, "RunSelection", "named inState keyContaining changedSince");
+        add(Rule.HARMLESS, "RunSelection", "named inState keyContaining changedSince ofTenant");
         add(Rule.REFUSED, "Workflows", "serve start send sendOrStart find runs stepKey");
         add(Rule.REFUSED, "WorkflowRun", "state reason progress published await ask");
         add(Rule.REFUSED, "WorkflowRun", "cancel retry forceRetry complete forceComplete abandon delete");
