@@ -7,13 +7,9 @@ import dev.reknit.weaver.model.ContextFields;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** Checks {@link dev.reknit.Tenant}. */
 public final class TenantFields {
-    private static final Set<String> HOLDERS =
-            Set.of("java/lang/ScopedValue", "java/lang/ThreadLocal", "java/lang/InheritableThreadLocal");
-
     private TenantFields() {}
 
     /** Returns the errors of a class. */
@@ -29,15 +25,15 @@ public final class TenantFields {
     }
 
     private static String errorOf(FieldModel field, ClassModel type, ClassIndex index) {
-        if (!field.isStatic()
-                || !field.isFinal()
-                || HOLDERS.stream()
-                        .noneMatch(each -> ("L" + each + "<Ljava/lang/String;>;").equals(field.signature()))) {
-            return "cannot hold the tenant; declare it as a static final ScopedValue<String> or ThreadLocal<String>";
+        if (!ContextFields.holdsTenant(field)) {
+            return "cannot hold the tenant; declare it as a static final ScopedValue<String> or ThreadLocal<String>,"
+                    + " or bind a second field of that type beside it";
         }
         // Nobody can bind a new holder before its class has declared it. A library can bind its own.
         boolean isNew = MemberAccesses.of(type.name(), index).getOrDefault("<clinit>()V", List.of()).stream()
-                .anyMatch(each -> !each.use.isField() && HOLDERS.contains(each.use.owner()) && assigns(each, field));
+                .anyMatch(each -> !each.use.isField()
+                        && ContextFields.HOLDERS.contains(each.use.owner())
+                        && assigns(each, field));
         return isNew || type.methods().stream().anyMatch(each -> each.name().equals("main"))
                 ? ""
                 : "may be bound before its class is initialized; create its value here, or declare the field in the"

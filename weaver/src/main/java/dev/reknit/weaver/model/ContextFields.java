@@ -18,6 +18,8 @@ public final class ContextFields {
     public static final String SCOPED_VALUE = "Ljava/lang/ScopedValue;";
     public static final String TENANT = "Ldev/reknit/Tenant;";
     public static final String HOOKS = "dev/reknit/runtime/context/ContextHooks";
+    public static final Set<String> HOLDERS =
+            Set.of("java/lang/ScopedValue", "java/lang/ThreadLocal", "java/lang/InheritableThreadLocal");
 
     private final ClassIndex index;
 
@@ -98,5 +100,13 @@ public final class ContextFields {
 
     public static boolean isTenant(FieldModel field) {
         return field.annotation(TENANT).isPresent();
+    }
+
+    /** Returns whether a field is declared as the tenant, and has the type and modifiers for that. */
+    public static boolean holdsTenant(FieldModel field) {
+        return isTenant(field)
+                && field.isStatic()
+                && field.isFinal()
+                && HOLDERS.stream().anyMatch(each -> ("L" + each + "<Ljava/lang/String;>;").equals(field.signature()));
     }
 }

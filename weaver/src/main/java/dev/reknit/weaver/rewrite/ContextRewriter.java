@@ -146,7 +146,7 @@ public record ContextRewriter(ClassModel type, List<MemberReference> foreign, Cl
             if (own.filter(ContextFields::isCarried).isPresent()) {
                 super.visitInsn(Opcodes.DUP);
                 carry();
-            } else if (own.filter(ContextFields::isTenant).isPresent() && descriptor.startsWith("L")) {
+            } else if (own.filter(ContextFields::holdsTenant).isPresent()) {
                 super.visitInsn(Opcodes.DUP);
                 super.visitLdcInsn(type.binaryName());
                 callHook("tenant", "(Ljava/lang/Object;Ljava/lang/String;)V");

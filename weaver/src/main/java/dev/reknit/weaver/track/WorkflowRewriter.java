@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class WorkflowRewriter extends ClassVisitor {
     static final String RECORD = "java/lang/Record";
 
+    private static final Set<String> ITEM_FUNCTIONS =
+            Set.of("dev/reknit/workflow/Workflows$ItemFunction", "dev/reknit/workflow/Workflows$ItemAction");
+
     private final ClassModel type;
     private final ClassIndex index;
     private final Set<String> knownSteps;
@@ -190,7 +193,7 @@ public final class WorkflowRewriter extends ClassVisitor {
                 replaceReceiver(captured[0].getInternalName(), new Type[0]);
             }
             super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
-            if (descriptor.contains(")Ldev/reknit/workflow/Workflows$Item")
+            if (ITEM_FUNCTIONS.contains(Type.getReturnType(descriptor).getInternalName())
                     && arguments.length > 1
                     && arguments[1] instanceof Handle target
                     && isDeclaredStep(target)) {

@@ -70,6 +70,7 @@ class ReplayedEffectsBuildTest {
             }
             class TakesAtomically { @Step @Atomic static void reserve(Stock stock) { stock.take(); } }
             class TakesIdempotently { @Step @Idempotent static void reserve(Stock stock) { stock.take(); } }
+            class StoresLambda { static Runnable later; @Step static void keep(Stock stock) { later = () -> stock.left(); } }
             class Reads { @Step static int count(Stock stock) { return stock.left(); } }
 
             class Mails { final List<String> queue = new ArrayList<>(); }
@@ -136,6 +137,7 @@ class ReplayedEffectsBuildTest {
                 "TakesAtomically",
                 "TakesIdempotently",
                 "Reads",
+                "StoresLambda",
                 "FromFinalField",
                 "OfEphemeralClass",
                 "Bean",

@@ -288,7 +288,8 @@ public final class Engines {
     // ---- Calls of a body
 
     /** Implements {@link Workflows#map}. */
-    @SuppressWarnings("unchecked") // The function gets the items of the list, and the list has its results.
+    @SuppressWarnings({"unchecked", "NullAway"
+    }) // The function gets the items of the list, and the list has its results.
     public static <T extends @Nullable Object, R extends @Nullable Object> List<R> map(
             List<? extends T> items, int concurrency, Workflows.ItemFunction<T, R, ?> function) {
         return (List<R>) MapCall.run(
@@ -301,7 +302,7 @@ public final class Engines {
     }
 
     /** Implements {@link Workflows#forEach}. */
-    @SuppressWarnings("unchecked") // The action gets the items of the list.
+    @SuppressWarnings({"unchecked", "NullAway"}) // The action gets the items of the list.
     public static <T extends @Nullable Object> void forEach(
             List<? extends T> items, int concurrency, Workflows.ItemAction<T, ?> action) {
         MapCall.Function adapted = item -> {
@@ -420,7 +421,12 @@ public final class Engines {
             throw new IllegalStateException("No workflow is served, so no store is open. Call Workflows.serve first");
         }
         return new Selection(
-                engines, /* name= */ "", /* state= */ null, /* keyPart= */ "", Long.MIN_VALUE, Contexts.tenant());
+                engines,
+                /* name= */ "",
+                /* state= */ null,
+                /* keyPart= */ "",
+                Long.MIN_VALUE,
+                Contexts.storableTenant());
     }
 
     /** Implements {@link Workflows#stepKey}. */
@@ -433,7 +439,7 @@ public final class Engines {
         BodyRefusals.check("Workflows.find");
         ServedWorkflow served = newestVersion(name);
         return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key)))
-                .filter(run -> run.isVisibleTo(Contexts.tenant()))
+                .filter(run -> run.isVisibleTo(Contexts.storableTenant()))
                 .map(run -> new RunHandle(served, run, null));
     }
 

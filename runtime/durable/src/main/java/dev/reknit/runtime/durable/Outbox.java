@@ -159,7 +159,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
      */
     public void add(T message) {
         Objects.requireNonNull(message, "message");
-        add(message, JournalOwner.isInReplay() ? "" : Contexts.tenant());
+        add(message, JournalOwner.isInReplay() ? "" : Contexts.storableTenant());
     }
 
     @SuppressWarnings("unchecked") // Only deliver and deadLetters pass a message on, and both unwrap it.

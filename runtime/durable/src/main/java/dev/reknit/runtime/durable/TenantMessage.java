@@ -19,6 +19,6 @@ public record TenantMessage(Object message, String tenant, String declaringClass
                             + " for a tenant, which the replay of a logged call would lack. Annotate the method with @Atomic,"
                             + " or remove journal = CALLS from its class");
         }
-        return new TenantMessage(message, Tenants.checked(tenant), Tenants.declaringClass());
+        return new TenantMessage(message, tenant, Tenants.declaringClass());
     }
 }

@@ -184,7 +184,8 @@ final class PlainAnnotations {
         static final Object[][] ATTRIBUTES = {
             {"adaptToTimeouts", false}, {"adaptive", false}, {"gracePeriod", 10000L, "gracePeriodUnit"},
             {"gracePeriodUnit", ChronoUnit.MILLIS}, {"maxWait", 0L, "maxWaitUnit"}, {"maxWaitUnit", ChronoUnit.MILLIS},
-            {"name", ""}, {"scope", BreakerScope.METHOD}, {"tenantValues", ""}, {"value", 10}, {"waitingTaskQueue", 10}
+            {"name", ""}, {"scope", BreakerScope.METHOD}, {"tenantValues", ""}, {"value", 10},
+            {"waitingTaskQueue", 10}
         };
 
         static Object create(SyntheticAnnotation contents) { return new OfBulkhead(contents); }

@@ -59,6 +59,15 @@ public final class Contexts {
     }
 
     /**
+     * Like {@link #tenant}, but rejects a tenant that cannot be stored.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static String storableTenant() {
+        return tenants == null ? "" : Tenants.checked();
+    }
+
+    /**
      * Returns whether a class has declared the tenant.
      *
      * @hidden Internal; not part of the API.

@@ -3,6 +3,8 @@ package dev.reknit.runtime.context;
 import dev.reknit.RefusedCallException;
 import java.lang.ScopedValue.CallableOp;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +28,10 @@ public final class Tenants implements ContextCarrier {
         }
 
         @SuppressWarnings("unchecked") // The build has checked the type of the field.
-        <T extends @Nullable Object, X extends Throwable> T call(String tenant, CallableOp<T, X> task) throws X {
+        <T extends @Nullable Object, X extends Throwable> T call(@Nullable String tenant, CallableOp<T, X> task)
+                throws X {
             if (field instanceof ScopedValue<?> scoped) {
-                return tenant.isEmpty()
+                return tenant == null
                         ? task.call()
                         : ScopedValue.where((ScopedValue<String>) scoped, tenant)
                                 .call(task);
@@ -36,7 +39,7 @@ public final class Tenants implements ContextCarrier {
             ThreadLocal<@Nullable String> local = (ThreadLocal<@Nullable String>) field;
             String before = local.get();
             try {
-                local.set(tenant.isEmpty() ? null : tenant);
+                local.set(tenant);
                 return task.call();
             } finally {
                 local.set(before);
@@ -79,8 +82,18 @@ public final class Tenants implements ContextCarrier {
         return tenant;
     }
 
-    /** Returns a tenant, or rejects it if it cannot be stored. The message does not repeat such a text. */
-    public static String checked(String tenant) {
+    /**
+     * Returns the current tenant for stored data, or rejects it without repeating its text. An empty string is rejected
+     * too, since a missing header must not give the access of a caller without a tenant.
+     */
+    public static String checked() {
+        String tenant = Contexts.tenant();
+        if (tenant.isEmpty()
+                && Arrays.asList(Objects.requireNonNull(Contexts.tenants).values())
+                        .contains("")) {
+            throw new RefusedCallException(
+                    "The tenant is an empty string. Bind an id, or leave the field unbound or null");
+        }
         if (tenant.length() > MAX_LENGTH
                 || tenant.codePoints()
                         .anyMatch(each ->
@@ -124,34 +137,55 @@ public final class Tenants implements ContextCarrier {
             throw new RefusedCallException("The tenant " + tenant + " cannot be bound, since no class that has been"
                     + " initialized declares it. Annotate its field with @Tenant, and read that field at start-up");
         }
-        return known == null ? task.call() : known.callFrom(0, tenant, task);
+        return known == null ? task.call() : known.callFrom(0, _ -> tenant.isEmpty() ? null : tenant, task);
     }
 
     private <T extends @Nullable Object, X extends Throwable> T callFrom(
-            int index, String tenant, CallableOp<T, X> task) throws X {
+            int index, IntFunction<@Nullable String> values, CallableOp<T, X> task) throws X {
         return index == holders.length
                 ? task.call()
-                : holders[index].call(tenant, () -> callFrom(index + 1, tenant, task));
+                : holders[index].call(values.apply(index), () -> callFrom(index + 1, values, task));
     }
 
+    /** Returns the task that gives the thread locals among the fields their present values again. */
+    @SuppressWarnings("unchecked") // Each gets its own value.
+    public static Runnable keepThreadLocals() {
+        Tenants known = Objects.requireNonNull(Contexts.tenants);
+        @Nullable String[] values = known.values();
+        return () -> {
+            for (int i = 0; i < values.length; i++) {
+                if (known.holders[i].field instanceof ThreadLocal<?> local) {
+                    ((ThreadLocal<@Nullable String>) local).set(values[i]);
+                }
+            }
+        };
+    }
+
+    private @Nullable String[] values() {
+        @Nullable String[] values = new String[holders.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = (String) holders[i].value();
+        }
+        return values;
+    }
+
+    /** Also captures the lack of a tenant, since a pooled thread may have inherited a thread local. */
     @Override
     public Captured capture() {
-        return new Bound(current());
-    }
+        @Nullable String[] values = values();
+        return new Captured() {
+            @Override
+            public Restored restore() {
+                return () -> {};
+            }
 
-    /** Also stands for no tenant, since a pooled thread may have inherited a thread local. */
-    private record Bound(String tenant) implements Captured {
-        @Override
-        public Restored restore() {
-            return () -> {};
-        }
-
-        @Override
-        public Runnable wrap(Runnable task) {
-            return () -> call(tenant, () -> {
-                task.run();
-                return true;
-            });
-        }
+            @Override
+            public Runnable wrap(Runnable task) {
+                return () -> callFrom(0, index -> values[index], () -> {
+                    task.run();
+                    return true;
+                });
+            }
+        };
     }
 }

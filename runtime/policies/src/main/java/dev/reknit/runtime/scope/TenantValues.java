@@ -3,10 +3,30 @@ package dev.reknit.runtime.scope;
 import dev.reknit.BreakerScope;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the attribute {@code tenantValues} of a limit. */
 public final class TenantValues {
     private TenantValues() {}
+
+    /** Describes the valid texts. */
+    public static final String ALLOWED = "each tenant once, with a limit from 1, as in acme=500, globex=5";
+
+    private static final Pattern ENTRY = Pattern.compile("([^=\"'*]+)=\\s*([1-9]\\d{0,8})");
+
+    /** Returns the limits by tenant; null if the text is malformed. */
+    public static @Nullable Map<String, Integer> tryParse(String text) {
+        Map<String, Integer> values = new HashMap<>();
+        for (String each : text.replaceFirst(",\\s*$", "").split(",", -1)) {
+            Matcher entry = ENTRY.matcher(each.strip());
+            if (!entry.matches() || values.put(entry.group(1).strip(), Integer.valueOf(entry.group(2))) != null) {
+                return null;
+            }
+        }
+        return Map.copyOf(values);
+    }
 
     /**
      * Returns the limits by tenant.
@@ -17,18 +37,11 @@ public final class TenantValues {
         if (scope != BreakerScope.TENANT) {
             throw new IllegalArgumentException(policy + ".tenantValues needs scope = TENANT, not " + scope);
         }
-        Map<String, Integer> values = new HashMap<>();
-        for (String each : text.replaceFirst(",\\s*$", "").split(",", -1)) {
-            int equals = each.lastIndexOf('=');
-            String tenant = each.substring(0, Math.max(0, equals)).strip();
-            String value = each.substring(equals + 1).strip();
-            if (tenant.isEmpty()
-                    || !value.matches("[1-9]\\d{0,8}")
-                    || values.put(tenant, Integer.valueOf(value)) != null) {
-                throw new IllegalArgumentException(policy + ".tenantValues has \"" + each.strip()
-                        + "\"; name each tenant once, with a positive limit, as in acme=500, globex=5");
-            }
+        Map<String, Integer> values = tryParse(text);
+        if (values == null) {
+            throw new IllegalArgumentException(
+                    policy + ".tenantValues = " + text + " is malformed; allowed: " + ALLOWED);
         }
-        return Map.copyOf(values);
+        return values;
     }
 }

@@ -51,8 +51,13 @@ class SettingsAllocationTest {
             "RateLimit/permitsParameter"); // Reads the arguments.
 
     /** These select code or need a second setting, so that {@link #valuesOf} has no valid value for them. */
-    private static final Set<String> WITHOUT_VALUE =
-            Set.of("Fallback/value", "Fallback/fallbackMethod", "Timeout/executor", "RateLimit/minSpacing");
+    private static final Set<String> WITHOUT_VALUE = Set.of(
+            "Fallback/value",
+            "Fallback/fallbackMethod",
+            "Timeout/executor",
+            "RateLimit/minSpacing",
+            "RateLimit/tenantValues",
+            "Bulkhead/tenantValues");
 
     private static final Map<String, String> VALUES = Map.of(
             "Classify/value", "dev.reknit.runtime.classify.HttpFailures",
@@ -218,6 +223,7 @@ class SettingsAllocationTest {
             return List.of("MILLIS");
         } else if (type.isEnum()) {
             return Arrays.stream(type.getEnumConstants())
+                    .filter(each -> each != BreakerScope.TENANT) // This JVM has declared no tenant.
                     .filter(each -> each != BreakerScope.KEY || method.equals("keyed"))
                     .map(Object::toString)
                     .toList();

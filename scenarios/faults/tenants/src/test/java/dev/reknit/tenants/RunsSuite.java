@@ -140,6 +140,20 @@ abstract class RunsSuite {
         assertThat(as("acme", () -> orders.approval("k"))).isEqualTo("true acme");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"acme", "globex"})
+    void messageBeforeTheRun_isReceivedOnlyFromItsTenant(String sender) {
+        as(sender, () -> Workflows.send("approval", "k", "go", true));
+
+        WorkflowRun run = as("acme", () -> Workflows.start(() -> orders.approval("k")));
+
+        if (sender.equals("acme")) {
+            assertThat(run.await(PATIENCE)).isEqualTo("true acme");
+        } else {
+            assertThatThrownBy(() -> run.await(PATIENCE)).hasMessageContaining("from another tenant");
+        }
+    }
+
     @Test
     void runWithoutATenant_goesOnWithoutOne_whoeverCallsIt() {
         Workflows.start(() -> orders.approval("old"));
@@ -152,9 +166,19 @@ abstract class RunsSuite {
     private static final ThreadLocal<String> OF_THREAD = new ThreadLocal<>();
 
     @Workflow
+    String readThreadLocal() {
+        clear();
+        return read();
+    }
+
+    @Step
+    void clear() {
+        OF_THREAD.remove();
+    }
+
     @Step
     @Timeout(value = 60_000, mode = TimeoutMode.ABANDON)
-    String readThreadLocal() {
+    String read() {
         return OF_THREAD.get();
     }
 
@@ -173,6 +197,8 @@ abstract class RunsSuite {
     void tenantThatCannotBeStored_startsNothing() {
         assertThatThrownBy(() -> as("a\nb", () -> Workflows.start(() -> orders.approval("k"))))
                 .hasMessageContaining("control character");
+        assertThatThrownBy(() -> as("", () -> orders.approval("k"))).hasMessageContaining("empty");
+        assertThatThrownBy(() -> as("", Workflows::runs)).hasMessageContaining("empty");
         assertThat(Workflows.runs().list(1)).isEmpty();
     }
 

@@ -26,6 +26,7 @@ public final class BulkheadCheck implements Check {
             problems.error(annotationUse.declaration(), each);
         }
         Scopes.checkNamed(annotationUse, problems);
+        Scopes.checkTenantValues(annotationUse, problems);
         Scopes.checkKeyType(annotationUse, false, problems);
         if (violations.isEmpty()) {
             warnOfNoEffect(annotationUse, numbers, problems);

@@ -40,6 +40,7 @@ public final class RateLimitCheck implements Check {
                     new Violation("permitsParameter", Long.toString(parameter), RateLimitNumbers.WEIGHTS));
         }
         Scopes.checkNamed(annotationUse, problems);
+        Scopes.checkTenantValues(annotationUse, problems);
         Scopes.checkKeyType(annotationUse, limit.flag("shared"), problems);
         for (Violation each : violations) {
             problems.error(declaration, each);

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check.policy;
 
 import dev.reknit.runtime.scope.Keys;
+import dev.reknit.runtime.scope.TenantValues;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -32,6 +33,13 @@ final class Scopes {
                     annotationUse.annotation().value("scope"),
                     "has no effect with name = \"" + name
                             + "\", which is shared by all methods with that name; remove one of the two");
+        }
+    }
+
+    static void checkTenantValues(AnnotationUse annotationUse, Problems problems) {
+        String text = annotationUse.annotation().text("tenantValues");
+        if (!text.isBlank() && TenantValues.tryParse(text) == null) {
+            problems.error(annotationUse.declaration(), "tenantValues", text, TenantValues.ALLOWED, "is malformed");
         }
     }
 

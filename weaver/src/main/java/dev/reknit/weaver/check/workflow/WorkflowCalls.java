@@ -120,6 +120,9 @@ final class WorkflowCalls {
     }
 
     private boolean runsInPlace(Use call) {
+        if (call.isField()) {
+            return false;
+        }
         InPlaceCalls.Kind kind = InPlaceCalls.kindOf(call, workflow.index());
         return kind == InPlaceCalls.Kind.RUNS || kind == InPlaceCalls.Kind.WRAPS;
     }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.cases;
 
+import dev.reknit.BreakerScope;
 import dev.reknit.Bulkhead;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,11 @@ final class BulkheadCases {
         Deferred<String> queuesWithoutMaxWait() {
             return null;
         }
+
+        @Bulkhead(scope = BreakerScope.TENANT, tenantValues = "a=5; b=2")
+        @Expect(
+                "error: @Bulkhead.tenantValues = \"a=5; b=2\": is malformed; allowed: each tenant once, with a limit from 1, as in acme=500, globex=5")
+        void tenantValues() {}
 
         @Bulkhead(0)
         @Expect("error: @Bulkhead.value = 0: is out of range; allowed: 1 to 1000000")

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.cases;
 
+import dev.reknit.BreakerScope;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitType;
 import java.time.temporal.ChronoUnit;
@@ -21,6 +22,11 @@ final class RateLimitCases {
 
         @RateLimit(value = 1_000_000, type = RateLimitType.SMOOTH)
         void fastestBucket() {}
+
+        @RateLimit(scope = BreakerScope.TENANT, tenantValues = "a=5; b=2")
+        @Expect(
+                "error: @RateLimit.tenantValues = \"a=5; b=2\": is malformed; allowed: each tenant once, with a limit from 1, as in acme=500, globex=5")
+        void tenantValues() {}
 
         @RateLimit(0)
         @Expect("error: @RateLimit.value = 0: is out of range; allowed: 1 or more")

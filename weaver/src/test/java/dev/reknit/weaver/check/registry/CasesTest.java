@@ -211,7 +211,8 @@ class CasesTest {
             "dev.reknit.Configured",
             "dev.reknit.Idempotent",
             "dev.reknit.InUnit",
-            "dev.reknit.Probe");
+            "dev.reknit.Probe",
+            "dev.reknit.Tenant");
 
     @Test
     void every_annotation_has_rules() throws Exception {

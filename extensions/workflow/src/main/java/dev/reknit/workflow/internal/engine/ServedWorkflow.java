@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal.engine;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.workflow.Delivery;
@@ -208,7 +209,7 @@ public final class ServedWorkflow extends WorkflowVersion {
     /** Sends a message to the run with a key. */
     public Delivery send(String key, String topic, Object payload, String id) {
         checkTenantOfKey(key);
-        byte[] bytes = TraceContexts.add(encodeMessage(payload), RunTrace.send(this, key, topic));
+        byte[] bytes = TraceContexts.addToMessage(encodeMessage(payload), RunTrace.send(this, key, topic));
         long now = engine.store.now();
         String name = operation.name();
         Delivery delivery = engine.store
@@ -236,9 +237,9 @@ public final class ServedWorkflow extends WorkflowVersion {
         int version = operation.workflow().version();
         byte[] bytes = new QueuedStart(
                         version,
-                        currentTenant(),
+                        Contexts.storableTenant(),
                         TraceContexts.addToStart(start, sender),
-                        TraceContexts.add(value, sender))
+                        TraceContexts.addToMessage(value, sender))
                 .encode();
         String queue = to.name() + Message.QUEUED;
         UUID hash = WaitRecords.hash(queue, to.key(), topic, id);
@@ -257,8 +258,9 @@ public final class ServedWorkflow extends WorkflowVersion {
     }
 
     private void checkTenantOfKey(String key) {
-        StoredRun holder = currentTenant().isEmpty() ? null : engine.store.findInTransaction(operation.name(), key);
-        if (holder != null && !freesKey(holder) && !holder.isVisibleTo(currentTenant())) {
+        StoredRun holder =
+                Contexts.storableTenant().isEmpty() ? null : engine.store.findInTransaction(operation.name(), key);
+        if (holder != null && !freesKey(holder) && !holder.isVisibleTo(Contexts.storableTenant())) {
             throw RunTenants.keyInUse(holder);
         }
     }

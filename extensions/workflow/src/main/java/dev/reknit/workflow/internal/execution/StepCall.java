@@ -8,6 +8,8 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.RunTracing;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
+import dev.reknit.runtime.context.Contexts;
+import dev.reknit.runtime.context.Tenants;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.store.StoreException;
@@ -79,6 +81,9 @@ public final class StepCall implements DurableAttempts {
 
     /** Whether the step is declared idempotent, and so may be repeated whatever it calls. */
     private final boolean isIdempotent;
+
+    /** Undoes the step's change of the tenant, which a replay would lack. */
+    private @Nullable Runnable restoreTenant;
 
     /** The arguments as they were before the step; null if it is only replayed, and has no recorded changes. */
     private @Nullable ArgumentChanges changes;
@@ -236,6 +241,7 @@ public final class StepCall implements DurableAttempts {
         outer = CURRENT.get();
         CURRENT.set(this);
         execution.enterStep();
+        restoreTenant = Contexts.hasTenants() ? Tenants.keepThreadLocals() : null;
         return true;
     }
 
@@ -556,6 +562,9 @@ public final class StepCall implements DurableAttempts {
     /** Records the outcome that the policies have settled on, unless an atomic attempt has committed. */
     public void finish(@Nullable Object value, @Nullable Throwable failure) {
         CURRENT.set(outer);
+        if (restoreTenant != null) {
+            restoreTenant.run();
+        }
         execution.leaveStep();
         execution.setStep(null);
         endAttempt(failure);

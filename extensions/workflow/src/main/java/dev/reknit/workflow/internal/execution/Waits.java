@@ -17,6 +17,7 @@ import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.store.RunStore.Address;
 import dev.reknit.workflow.internal.store.RunStore.Inbox;
 import dev.reknit.workflow.internal.store.RunStore.Message;
+import dev.reknit.workflow.internal.values.TraceContexts;
 import dev.reknit.workflow.internal.values.Values;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
@@ -457,6 +458,13 @@ public final class Waits {
 
     @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.
     private <T> @Nullable T decode(StoredRecord record, Class<T> type, Values values) {
+        if (unaccepted != null
+                && !execution.run.tenant().isEmpty()
+                && !execution.run.isVisibleTo(TraceContexts.senderIn(record.payload(), WaitRecords.ID_BYTES))) {
+            // The message was sent before this run took the key.
+            throw execution.blockAsMisfit(
+                    "the " + record.name() + " is from another tenant" + RunReason.MESSAGE_ID + unaccepted, null);
+        }
         try {
             return (T) GuardedMethod.boxed(type).cast(values.decode(record.payload(), WaitRecords.ID_BYTES));
         } catch (RuntimeException unreadable) {

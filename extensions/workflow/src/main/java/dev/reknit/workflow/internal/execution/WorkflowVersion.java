@@ -1,7 +1,6 @@
 package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.runtime.context.Contexts;
-import dev.reknit.runtime.context.Tenants;
 import dev.reknit.runtime.journal.commands.WorkflowBody;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord;
@@ -78,12 +77,6 @@ public abstract class WorkflowVersion {
                 /* index= */ 0, /* position= */ 0, Kind.START, type, time, /* attempt= */ 0, "", payload);
     }
 
-    /** Returns the tenant of this thread, or rejects one that cannot be stored. */
-    protected static String currentTenant() {
-        String tenant = Contexts.tenant();
-        return tenant.isEmpty() ? tenant : Tenants.checked(tenant);
-    }
-
     /** Calls a task with the tenant of a run, whose first record is read only if that is needed. */
     protected <T extends @Nullable Object> T withTenantOf(
             StoredRun run, Supplier<@Nullable StoredRecord> start, Supplier<T> task) {
@@ -104,7 +97,7 @@ public abstract class WorkflowVersion {
         int version = operation.workflow().version();
         String mark = claims == 0 ? "" : patchMark;
         return new StoredRun(operation.name(), key, id, version, state, now, now, keep, claims, claims, false, mark)
-                .withTenant(currentTenant());
+                .withTenant(Contexts.storableTenant());
     }
 
     /**

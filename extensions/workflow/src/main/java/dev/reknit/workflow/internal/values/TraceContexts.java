@@ -15,7 +15,8 @@ import java.util.List;
  * process that does not trace, or runs an earlier release, reads the value as usual.
  */
 public final class TraceContexts {
-    /** Begins the last line of the note of a start for a tenant. */
+    // The beginnings of the last line of a note, if the starter or sender has a tenant.
+    private static final String TENANT = "\ntenant: ";
     private static final String TENANT_CLASS = "\ntenant-class: ";
 
     private TraceContexts() {}
@@ -24,6 +25,18 @@ public final class TraceContexts {
     public static byte[] addToStart(byte[] arguments, String context) {
         return add(
                 arguments, Contexts.tenant().isEmpty() ? context : context + TENANT_CLASS + Tenants.declaringClass());
+    }
+
+    /** Like {@link #add}, for the value of a message. Also notes the current tenant. */
+    public static byte[] addToMessage(byte[] value, String context) {
+        String tenant = Contexts.tenant();
+        return add(value, tenant.isEmpty() ? context : context + TENANT + tenant);
+    }
+
+    /** Returns the tenant that has sent a message; empty for none. */
+    public static String senderIn(byte[] payload, int from) {
+        String[] parts = note(payload, from).split(TENANT, -1);
+        return parts.length > 1 ? parts[1] : "";
     }
 
     /** Returns the class that has declared the tenant of a run; empty if the run has none. */
@@ -46,7 +59,7 @@ public final class TraceContexts {
 
     /** Returns the context of the value that begins at an offset of a payload; empty if it has none. */
     public static String in(byte[] payload, int from) {
-        return note(payload, from).split(TENANT_CLASS, -1)[0];
+        return note(payload, from).split(TENANT + "|" + TENANT_CLASS, -1)[0];
     }
 
     private static String note(byte[] payload, int from) {
