@@ -84,7 +84,8 @@ public abstract class StoreOutageSuite extends StoreFixture {
 
     @Test
     public void outageInTheBody_replaysIt() throws Exception {
-        assertResumes(() -> downOnce(() -> Workflows.find("nap", "other")));
+        assertResumes(() ->
+                downOnce(() -> inThread(() -> Workflows.find("nap", "other")).join()));
     }
 
     @Test

@@ -141,7 +141,7 @@ class RelayHandoverTest {
                 .doesNotContain("UNREAD");
         assertThat(reknit("runs", place, "show", "laps", "k", "--json"))
                 .contains("\"published\":\"after first (new)\"");
-        assertThat(reknit("runs", place, "show", "relay", "k")).contains("waiting: for a child run", "child leg");
+        assertThat(reknit("runs", place, "show", "relay", "k")).contains("waiting: for a child run", "leg \"k\"\n");
         assertThat(reknit("runs", place, "show", "leg", "k"))
                 .contains("parent relay")
                 .doesNotContain("undo");

@@ -12,7 +12,6 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.SlowPathSignal;
 import dev.reknit.runtime.Violation;
-import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.internal.AdmissionStack;
@@ -25,7 +24,6 @@ import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.scope.TenantValues;
 import dev.reknit.runtime.threads.AttemptThreads;
 import dev.reknit.runtime.time.Nanos;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +50,7 @@ final class BulkheadPolicy implements Policy {
     private final boolean nests;
 
     private final CallScope scope;
-    private final Map<String, Bulkhead> byTenant = new HashMap<>();
+    private final Map<String, Bulkhead> byTenant;
     private final BulkheadState state;
     private final Admission admission;
     private final BulkheadBean bean;
@@ -76,11 +74,7 @@ final class BulkheadPolicy implements Policy {
         graceNanos =
                 method.isIntercepted() ? Long.MAX_VALUE : Nanos.of(bulkhead.gracePeriod(), bulkhead.gracePeriodUnit());
         scope = new CallScope(name(), bulkhead.scope(), bulkhead.name(), context);
-        if (!bulkhead.tenantValues().isBlank()) {
-            TenantValues.parse(name(), bulkhead.tenantValues(), bulkhead.scope())
-                    .forEach((tenant, value) ->
-                            byTenant.put(tenant, SyntheticAnnotation.of(bulkhead, Map.of("value", value))));
-        }
+        byTenant = bulkhead.tenantValues().isBlank() ? Map.of() : TenantValues.of(bulkhead);
         if (scope.isKeyed()) {
             KeyedPermits keys = scope.state(KeyedPermits.class, () -> new KeyedPermits(bulkhead, environment.clock()));
             state = keys;

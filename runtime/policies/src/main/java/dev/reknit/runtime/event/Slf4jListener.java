@@ -1,6 +1,5 @@
 package dev.reknit.runtime.event;
 
-import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.internal.LoggedFailure;
 import java.util.List;
 import java.util.Map;
@@ -78,11 +77,11 @@ public final class Slf4jListener implements Listener {
 
     @Override
     public void on(Event event) {
-        on(event, "");
+        on(event, /* request= */ "", /* tenant= */ "");
     }
 
-    /** Logs an event with the request of its call, unless that is empty. */
-    public void on(Event event, String request) {
+    /** Logs an event with the request and the tenant of its call, unless those are empty. */
+    public void on(Event event, String request, String tenant) {
         Logger logger = logger(event.topic());
         if (!isEnabled(logger, event.severity())) {
             if (dropsAll(logger)) {
@@ -92,7 +91,7 @@ public final class Slf4jListener implements Listener {
         }
         long suppressed = takeFromBudget(event);
         if (suppressed >= 0) {
-            write(logger, event, request, suppressed);
+            write(logger, event, request, tenant, suppressed);
         }
     }
 
@@ -160,7 +159,7 @@ public final class Slf4jListener implements Listener {
         return logger instanceof NOPLogger || (logger instanceof SubstituteLogger early && early.isDelegateNOP());
     }
 
-    private void write(Logger logger, Event event, String request, long suppressed) {
+    private void write(Logger logger, Event event, String request, String tenant, long suppressed) {
         Severity severity = event.severity();
         StringBuilder line = new StringBuilder(event.message());
         StructuredLine structured =
@@ -183,7 +182,6 @@ public final class Slf4jListener implements Listener {
         if (!request.isEmpty()) {
             fields.put("request", request);
         }
-        String tenant = Contexts.tenant();
         if (!tenant.isEmpty()) {
             fields.put("tenant", tenant);
         }

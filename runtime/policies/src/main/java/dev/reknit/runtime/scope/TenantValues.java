@@ -1,6 +1,8 @@
 package dev.reknit.runtime.scope;
 
 import dev.reknit.BreakerScope;
+import dev.reknit.Bulkhead;
+import dev.reknit.runtime.config.SyntheticAnnotation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -43,5 +45,14 @@ public final class TenantValues {
                     policy + ".tenantValues = " + text + " is malformed; allowed: " + ALLOWED);
         }
         return values;
+    }
+
+    /** Returns the settings of a bulkhead for each tenant that has another limit. */
+    public static Map<String, Bulkhead> of(Bulkhead common) {
+        Map<String, Bulkhead> byTenant = new HashMap<>();
+        parse("Bulkhead", common.tenantValues(), common.scope())
+                .forEach((tenant, value) ->
+                        byTenant.put(tenant, SyntheticAnnotation.of(common, Map.of("value", value))));
+        return byTenant;
     }
 }

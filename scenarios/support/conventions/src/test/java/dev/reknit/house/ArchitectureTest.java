@@ -346,10 +346,12 @@ class ArchitectureTest {
         arrows.put("", Set.of("client", "config", "context", "event", "input", "metrics", "repeat", "time", "view"));
         arrows.put("classify", Set.of("", "client", "time"));
         arrows.put("budget", Set.of("", "event", "metrics", "time"));
-        arrows.put("scope", Set.of("", "event"));
+        arrows.put("scope", Set.of("", "config", "context", "event"));
         arrows.put("threads", Set.of("", "event", "time"));
         for (String each : POLICIES) {
-            arrows.put(each, Set.of("", "budget", "event", "input", "metrics", "scope", "threads", "time", "view"));
+            arrows.put(
+                    each,
+                    Set.of("", "budget", "context", "event", "input", "metrics", "scope", "threads", "time", "view"));
         }
         arrows.put("reliability", Set.of("", "metrics", "time", "view"));
         arrows.put(
@@ -357,7 +359,9 @@ class ArchitectureTest {
                 Set.of(
                         "",
                         "budget",
+                        "classify",
                         "config",
+                        "context",
                         "event",
                         "input",
                         "metrics",
@@ -384,6 +388,7 @@ class ArchitectureTest {
                         "",
                         "atomic",
                         "backup",
+                        "context",
                         "encoding",
                         "event",
                         "jmx",

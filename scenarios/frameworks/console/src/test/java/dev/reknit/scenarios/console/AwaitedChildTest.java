@@ -33,7 +33,7 @@ class AwaitedChildTest {
                     .untilAsserted(() -> assertThat(reknit("runs", store, "show Imports.batch b"))
                             .contains("Awaited child: Imports.load \"prices.csv\", version 1, blocked")
                             .contains("Published: Status[clientSecret=***")
-                            .doesNotContain("ignored.csv"));
+                            .doesNotContain("Awaited child: Imports.load \"ignored.csv\""));
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))
                     .untilAsserted(

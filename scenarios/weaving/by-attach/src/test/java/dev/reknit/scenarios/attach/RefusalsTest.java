@@ -38,6 +38,7 @@ class RefusalsTest {
                                 "policies.Limited.aloneLater(CompletableFuture): @Bulkhead",
                                 "policies.Limited.twiceLater(): @RateLimit",
                                 "policies.Broken.later(): @CircuitBreaker",
+                                "policies.ScopedUser.load(): @Retry",
                                 "policies.Retried.growsLater(): @Retry",
                                 "policies.Retried.throwsAtOnce(): @Retry",
                                 "policies.Retried.untilLater(): @Retry",
