@@ -34,7 +34,21 @@ import java.util.concurrent.Executor;
  * @param classify The attributes of {@code @Classify}.
  * @param idempotent The attributes of {@code @Idempotent}.
  */
-public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry, TimeoutKeys timeout, CircuitBreakerKeys circuitBreaker, BulkheadKeys bulkhead, RateLimitKeys rateLimit, FallbackKeys fallback, HedgeKeys hedge, RedundantKeys redundant, LockedKeys locked, LeaderOnlyKeys leaderOnly, ClassifyKeys classify, IdempotentKeys idempotent) {
+public record NamedConfiguration(
+        Boolean enabled,
+        String order,
+        RetryKeys retry,
+        TimeoutKeys timeout,
+        CircuitBreakerKeys circuitBreaker,
+        BulkheadKeys bulkhead,
+        RateLimitKeys rateLimit,
+        FallbackKeys fallback,
+        HedgeKeys hedge,
+        RedundantKeys redundant,
+        LockedKeys locked,
+        LeaderOnlyKeys leaderOnly,
+        ClassifyKeys classify,
+        IdempotentKeys idempotent) {
     /**
      * The attributes of {@code @Retry}.
      *
@@ -71,7 +85,34 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param pauseWhenFutile Whether retries pause while fewer than one in twenty succeed.
      * @param retryOn The exceptions that are retried, including subclasses.
      */
-    public record RetryKeys(Boolean enabled, Integer maxAttempts, Boolean afterConflict, List<Class<? extends Throwable>> abortOn, List<Class<? extends Throwable>> answers, Boolean awaitRecovery, Backoff backoff, String budget, Double budgetFloor, Double budgetRatio, Duration callTimeout, ChronoUnit callTimeoutUnit, Duration delay, ChronoUnit delayUnit, ChronoUnit durationUnit, Boolean exposeAttempt, Double factor, Duration jitter, ChronoUnit jitterDelayUnit, Double jitterRatio, Duration maxDelay, Duration maxDuration, Integer maxRetries, String name, String on, Boolean pauseWhenFutile, List<Class<? extends Throwable>> retryOn) {}
+    public record RetryKeys(
+            Boolean enabled,
+            Integer maxAttempts,
+            Boolean afterConflict,
+            List<Class<? extends Throwable>> abortOn,
+            List<Class<? extends Throwable>> answers,
+            Boolean awaitRecovery,
+            Backoff backoff,
+            String budget,
+            Double budgetFloor,
+            Double budgetRatio,
+            Duration callTimeout,
+            ChronoUnit callTimeoutUnit,
+            Duration delay,
+            ChronoUnit delayUnit,
+            ChronoUnit durationUnit,
+            Boolean exposeAttempt,
+            Double factor,
+            Duration jitter,
+            ChronoUnit jitterDelayUnit,
+            Double jitterRatio,
+            Duration maxDelay,
+            Duration maxDuration,
+            Integer maxRetries,
+            String name,
+            String on,
+            Boolean pauseWhenFutile,
+            List<Class<? extends Throwable>> retryOn) {}
 
     /**
      * The attributes of {@code @Timeout}.
@@ -85,7 +126,14 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param unit The unit of value.
      * @param value How long an attempt may take; 0 or more.
      */
-    public record TimeoutKeys(Boolean enabled, Boolean discardLateResult, Class<? extends Executor> executor, TimeoutMode mode, String name, ChronoUnit unit, Duration value) {}
+    public record TimeoutKeys(
+            Boolean enabled,
+            Boolean discardLateResult,
+            Class<? extends Executor> executor,
+            TimeoutMode mode,
+            String name,
+            ChronoUnit unit,
+            Duration value) {}
 
     /**
      * The attributes of {@code @CircuitBreaker}.
@@ -117,7 +165,30 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param windowDuration How far back TIME looks; 1 or more.
      * @param windowDurationUnit The unit of window-duration.
      */
-    public record CircuitBreakerKeys(Boolean enabled, Boolean trialsByRatio, Boolean ignoreSkipped, Duration delay, Double delayFactor, ChronoUnit delayUnit, List<Class<? extends Throwable>> failOn, Double failureRatio, Duration maxDelay, Integer minimumCalls, String name, Integer requestVolumeThreshold, BreakerScope scope, List<Class<? extends Throwable>> skipOn, Duration slowCall, Double slowCallRatio, ChronoUnit slowCallUnit, Integer successThreshold, Duration trialTimeout, ChronoUnit trialTimeoutUnit, BreakerWindow window, Duration windowDuration, ChronoUnit windowDurationUnit) {}
+    public record CircuitBreakerKeys(
+            Boolean enabled,
+            Boolean trialsByRatio,
+            Boolean ignoreSkipped,
+            Duration delay,
+            Double delayFactor,
+            ChronoUnit delayUnit,
+            List<Class<? extends Throwable>> failOn,
+            Double failureRatio,
+            Duration maxDelay,
+            Integer minimumCalls,
+            String name,
+            Integer requestVolumeThreshold,
+            BreakerScope scope,
+            List<Class<? extends Throwable>> skipOn,
+            Duration slowCall,
+            Double slowCallRatio,
+            ChronoUnit slowCallUnit,
+            Integer successThreshold,
+            Duration trialTimeout,
+            ChronoUnit trialTimeoutUnit,
+            BreakerWindow window,
+            Duration windowDuration,
+            ChronoUnit windowDurationUnit) {}
 
     /**
      * The attributes of {@code @Bulkhead}.
@@ -135,7 +206,19 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param value The maximum number of concurrent attempts, 1 to 1,000,000.
      * @param waitingTaskQueue The capacity of the queue, 0 to 1,000,000; further attempts are rejected at once.
      */
-    public record BulkheadKeys(Boolean enabled, Boolean adaptToTimeouts, Boolean adaptive, Duration gracePeriod, ChronoUnit gracePeriodUnit, Duration maxWait, ChronoUnit maxWaitUnit, String name, BreakerScope scope, String tenantValues, Integer value, Integer waitingTaskQueue) {}
+    public record BulkheadKeys(
+            Boolean enabled,
+            Boolean adaptToTimeouts,
+            Boolean adaptive,
+            Duration gracePeriod,
+            ChronoUnit gracePeriodUnit,
+            Duration maxWait,
+            ChronoUnit maxWaitUnit,
+            String name,
+            BreakerScope scope,
+            String tenantValues,
+            Integer value,
+            Integer waitingTaskQueue) {}
 
     /**
      * The attributes of {@code @RateLimit}.
@@ -159,7 +242,25 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param window The length of a window; 1 or more, at most 100 years.
      * @param windowUnit The unit of window.
      */
-    public record RateLimitKeys(Boolean enabled, Integer maxKeys, Duration maxWait, ChronoUnit maxWaitUnit, Duration minSpacing, ChronoUnit minSpacingUnit, String name, OnOutage onOutage, Boolean pauseOnRetryAfter, Integer permits, Integer permitsParameter, BreakerScope scope, Boolean shared, String tenantValues, RateLimitType type, Integer value, Duration window, ChronoUnit windowUnit) {}
+    public record RateLimitKeys(
+            Boolean enabled,
+            Integer maxKeys,
+            Duration maxWait,
+            ChronoUnit maxWaitUnit,
+            Duration minSpacing,
+            ChronoUnit minSpacingUnit,
+            String name,
+            OnOutage onOutage,
+            Boolean pauseOnRetryAfter,
+            Integer permits,
+            Integer permitsParameter,
+            BreakerScope scope,
+            Boolean shared,
+            String tenantValues,
+            RateLimitType type,
+            Integer value,
+            Duration window,
+            ChronoUnit windowUnit) {}
 
     /**
      * The attributes of {@code @Fallback}.
@@ -174,7 +275,16 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param skipOn The exceptions that bypass the fallback, including subclasses; takes precedence over apply-on.
      * @param value A handler class with a constructor without parameters, of any visibility.
      */
-    public record FallbackKeys(Boolean enabled, List<Class<? extends Throwable>> applyOn, String fallbackMethod, Boolean lastKnownGood, Duration maxAge, ChronoUnit maxAgeUnit, Long maxWeight, List<Class<? extends Throwable>> skipOn, Class<? extends FallbackHandler<?>> value) {}
+    public record FallbackKeys(
+            Boolean enabled,
+            List<Class<? extends Throwable>> applyOn,
+            String fallbackMethod,
+            Boolean lastKnownGood,
+            Duration maxAge,
+            ChronoUnit maxAgeUnit,
+            Long maxWeight,
+            List<Class<? extends Throwable>> skipOn,
+            Class<? extends FallbackHandler<?>> value) {}
 
     /**
      * The attributes of {@code @Hedge}.
@@ -191,7 +301,16 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param mode How the slower attempt of a blocking method ends.
      * @param quantile The latency quantile of the last 128 calls to use as the delay; 0 or more, and less than 1.
      */
-    public record HedgeKeys(Boolean enabled, String budget, Double budgetFloor, Double budgetRatio, Duration delay, ChronoUnit delayUnit, Class<? extends Executor> executor, TimeoutMode mode, Double quantile) {}
+    public record HedgeKeys(
+            Boolean enabled,
+            String budget,
+            Double budgetFloor,
+            Double budgetRatio,
+            Duration delay,
+            ChronoUnit delayUnit,
+            Class<? extends Executor> executor,
+            TimeoutMode mode,
+            Double quantile) {}
 
     /**
      * The attributes of {@code @Redundant}.
@@ -242,7 +361,41 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param weight On a field: the name of a method of this class that takes an instance and returns its weight, a
      *     number of 0 or more; empty if all weigh the same.
      */
-    public record RedundantKeys(Boolean enabled, String accept, String agree, List<String> alternates, String budget, Double budgetFloor, Double budgetRatio, Duration delay, ChronoUnit delayUnit, Integer ejectAfter, Duration ejectionTime, ChronoUnit ejectionTimeUnit, Boolean failBack, List<Class<? extends Throwable>> failOn, String from, String id, Integer maxAttempts, Integer maxEjectedPercent, Duration maxEjectionTime, Integer outlierCalls, Double outlierFactor, Duration outlierInterval, Integer panicPercent, String probe, Integer replicas, Boolean rethrow, List<Class<? extends Throwable>> skipOn, Duration slowStart, Standby standby, Strategy strategy, Duration timeout, ChronoUnit timeoutUnit, Double tolerance, String weight) {}
+    public record RedundantKeys(
+            Boolean enabled,
+            String accept,
+            String agree,
+            List<String> alternates,
+            String budget,
+            Double budgetFloor,
+            Double budgetRatio,
+            Duration delay,
+            ChronoUnit delayUnit,
+            Integer ejectAfter,
+            Duration ejectionTime,
+            ChronoUnit ejectionTimeUnit,
+            Boolean failBack,
+            List<Class<? extends Throwable>> failOn,
+            String from,
+            String id,
+            Integer maxAttempts,
+            Integer maxEjectedPercent,
+            Duration maxEjectionTime,
+            Integer outlierCalls,
+            Double outlierFactor,
+            Duration outlierInterval,
+            Integer panicPercent,
+            String probe,
+            Integer replicas,
+            Boolean rethrow,
+            List<Class<? extends Throwable>> skipOn,
+            Duration slowStart,
+            Standby standby,
+            Strategy strategy,
+            Duration timeout,
+            ChronoUnit timeoutUnit,
+            Double tolerance,
+            String weight) {}
 
     /**
      * The attributes of {@code @Locked}.
@@ -255,7 +408,14 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param scope Divides the name into independent locks.
      * @param value The name of the lock, 1 to 200 characters.
      */
-    public record LockedKeys(Boolean enabled, Duration maxWait, ChronoUnit maxWaitUnit, Duration minHold, ChronoUnit minHoldUnit, BreakerScope scope, String value) {}
+    public record LockedKeys(
+            Boolean enabled,
+            Duration maxWait,
+            ChronoUnit maxWaitUnit,
+            Duration minHold,
+            ChronoUnit minHoldUnit,
+            BreakerScope scope,
+            String value) {}
 
     /**
      * The attributes of {@code @LeaderOnly}.
@@ -283,7 +443,16 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param retryIf The name of a method, as for fail-if, that returns whether another attempt may succeed.
      * @param value The classifiers; the first verdict wins.
      */
-    public record ClassifyKeys(Boolean enabled, Boolean causes, Boolean closeDiscarded, Boolean connectsOnce, String failIf, Duration maxRetryAfter, ChronoUnit maxRetryAfterUnit, String retryIf, List<Class<? extends Classifier>> value) {}
+    public record ClassifyKeys(
+            Boolean enabled,
+            Boolean causes,
+            Boolean closeDiscarded,
+            Boolean connectsOnce,
+            String failIf,
+            Duration maxRetryAfter,
+            ChronoUnit maxRetryAfterUnit,
+            String retryIf,
+            List<Class<? extends Classifier>> value) {}
 
     /**
      * The attributes of {@code @Idempotent}.
@@ -292,5 +461,4 @@ public record NamedConfiguration(Boolean enabled, String order, RetryKeys retry,
      * @param value Whether executing the call twice has the same effect as executing it once.
      */
     public record IdempotentKeys(Boolean enabled, Boolean value) {}
-
 }

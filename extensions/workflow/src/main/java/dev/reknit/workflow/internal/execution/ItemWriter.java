@@ -7,6 +7,7 @@ import dev.reknit.workflow.internal.history.MapRecords.Status;
 import dev.reknit.workflow.internal.store.RunStore.Insertion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +46,8 @@ final class ItemWriter {
         final List<StoredRecord> records = new ArrayList<>();
         long bytes;
 
-        // Guarded by the lock for writing.
-        boolean isTaken;
-
-        @Nullable
-        Throwable failure;
+        /** Completed by the thread of the first record, which writes the batch: with its failure, or with null. */
+        final CompletableFuture<@Nullable Throwable> written = new CompletableFuture<>();
     }
 
     ItemWriter(Execution execution, MapRecords map, int finished, IntSupplier limit) {
@@ -62,19 +60,34 @@ final class ItemWriter {
 
     /** Makes the record of an item durable, or halts that item. */
     void append(Execution item, StoredRecord record) {
-        Batch batch = join(record);
+        Batch batch;
+        boolean isFirst;
+        synchronized (this) {
+            batch = join(record);
+            isFirst = batch.records.size() == 1;
+        }
+        if (isFirst) {
+            write(item, batch);
+            return;
+        }
+        // The lock would keep this thread waiting for later batches too.
+        Throwable failure = batch.written.join();
+        if (failure != null) {
+            throw failure instanceof Halt stop ? item.haltLike(stop) : item.suspendWithDelay(failure);
+        }
+    }
+
+    private void write(Execution item, Batch batch) {
+        Throwable failure = null;
         writing.lock();
         try {
-            if (!batch.isTaken) {
-                take(batch);
-                appendNow(item, batch.records, /* isDirect= */ false);
-            } else if (batch.failure != null) {
-                throw batch.failure instanceof Halt stop ? item.haltLike(stop) : item.suspendWithDelay(batch.failure);
-            }
-        } catch (RuntimeException | Error failure) {
-            batch.failure = batch.failure == null ? failure : batch.failure;
-            throw failure;
+            take(batch);
+            appendNow(item, batch.records, /* isDirect= */ false);
+        } catch (RuntimeException | Error thrown) {
+            failure = thrown;
+            throw thrown;
         } finally {
+            batch.written.complete(failure);
             writing.unlock();
         }
     }
@@ -92,7 +105,6 @@ final class ItemWriter {
         if (open == batch) {
             open = new Batch();
         }
-        batch.isTaken = true;
     }
 
     /** Makes records durable in one commit, or halts the given execution. */
