@@ -1,6 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.JfrListener;
@@ -190,8 +189,8 @@ final class EventDelivery {
                 if (each instanceof OccurrenceListener timed) {
                     occurrence = occurrence != null ? occurrence : occurrence(event, failure, run);
                     timed.on(occurrence);
-                } else if ((integration != null || Contexts.hasTenants()) && each instanceof Slf4jListener log) {
-                    log.on(event, integration == null ? "" : integration.describe(), Contexts.tenant());
+                } else if (integration != null && each instanceof Slf4jListener log) {
+                    log.on(event, integration.describe());
                 } else {
                     each.on(event);
                 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.context;
 
+import dev.reknit.runtime.event.Events;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,5 +26,6 @@ public final class ContextHooks {
     /** Declares a {@code ScopedValue} or {@code ThreadLocal} of the named class as a holder of the tenant. */
     public static synchronized void tenant(Object holder, String declaringClass) {
         Contexts.tenants = Tenants.adding(Contexts.tenants, holder, declaringClass);
+        Events.nameTenantsBy(Contexts::tenant);
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.event;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,24 @@ import org.jspecify.annotations.Nullable;
  * If an application's event has a field of that name itself, the code is named {@code eventCode}.
  */
 public final class Events {
+    /** Null unless the application has declared a tenant. */
+    private static volatile @Nullable Supplier<String> tenants;
+
     private Events() {}
+
+    /**
+     * Sets the source of the tenant that a log line names.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static void nameTenantsBy(Supplier<String> current) {
+        tenants = current;
+    }
+
+    static String tenant() {
+        Supplier<String> current = tenants;
+        return current == null ? "" : current.get();
+    }
 
     /** Returns the name of the code and all values of an event by field name, in log order. */
     public static Map<String, @Nullable Object> values(Event event) {

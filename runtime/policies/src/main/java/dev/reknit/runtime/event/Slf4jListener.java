@@ -77,11 +77,11 @@ public final class Slf4jListener implements Listener {
 
     @Override
     public void on(Event event) {
-        on(event, /* request= */ "", /* tenant= */ "");
+        on(event, "");
     }
 
-    /** Logs an event with the request and the tenant of its call, unless those are empty. */
-    public void on(Event event, String request, String tenant) {
+    /** Logs an event with the request of its call, unless that is empty. */
+    public void on(Event event, String request) {
         Logger logger = logger(event.topic());
         if (!isEnabled(logger, event.severity())) {
             if (dropsAll(logger)) {
@@ -91,7 +91,7 @@ public final class Slf4jListener implements Listener {
         }
         long suppressed = takeFromBudget(event);
         if (suppressed >= 0) {
-            write(logger, event, request, tenant, suppressed);
+            write(logger, event, request, suppressed);
         }
     }
 
@@ -159,7 +159,7 @@ public final class Slf4jListener implements Listener {
         return logger instanceof NOPLogger || (logger instanceof SubstituteLogger early && early.isDelegateNOP());
     }
 
-    private void write(Logger logger, Event event, String request, String tenant, long suppressed) {
+    private void write(Logger logger, Event event, String request, long suppressed) {
         Severity severity = event.severity();
         StringBuilder line = new StringBuilder(event.message());
         StructuredLine structured =
@@ -182,6 +182,7 @@ public final class Slf4jListener implements Listener {
         if (!request.isEmpty()) {
             fields.put("request", request);
         }
+        String tenant = Events.tenant();
         if (!tenant.isEmpty()) {
             fields.put("tenant", tenant);
         }

@@ -380,7 +380,7 @@ class ArchitectureTest {
         arrows.put("encoding", Set.of("", "event", "state"));
         arrows.put("quorum", Set.of("", "config", "event", "lock", "metrics", "store", "time"));
         arrows.put("shipping", Set.of("", "event", "lock", "metrics", "quorum", "store", "store.internal", "time"));
-        arrows.put("journal", Set.of("", "encoding", "state", "store"));
+        arrows.put("journal", Set.of("", "encoding", "event", "repeat", "state", "store"));
         arrows.put("atomic", Set.of("", "event", "metrics", "state", "store", "time", "view"));
         arrows.put(
                 "durable",
