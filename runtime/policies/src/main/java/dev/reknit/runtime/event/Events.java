@@ -24,7 +24,12 @@ public final class Events {
         tenants = current;
     }
 
-    static String tenant() {
+    /**
+     * Returns the tenant that a log line names; empty for none.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static String tenant() {
         Supplier<String> current = tenants;
         return current == null ? "" : current.get();
     }
