@@ -91,6 +91,8 @@
         <postgresql.version>42.7.15</postgresql.version>
         <h2.version>2.6.260</h2.version>
         <rewrite.version>8.90.2</rewrite.version>
+        <resilience4j.version>2.4.0</resilience4j.version>
+        <spring-ai.version>2.0.2</spring-ai.version>
         <spring-boot.version>4.2.1</spring-boot.version>
         <lettuce.version>7.9.0.RELEASE</lettuce.version>
         <vertx.version>5.2.5</vertx.version>
@@ -205,6 +207,11 @@
             <dependency>
                 <groupId>dev.reknit</groupId>
                 <artifactId>reknit-bucket4j</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-spring-ai</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

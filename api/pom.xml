@@ -61,6 +61,11 @@
         </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>
+            <artifactId>reknit-spring-ai</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
             <artifactId>reknit-workflow</artifactId>
             <version>${project.version}</version>
         </dependency>

@@ -19,7 +19,6 @@
         <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>
         <jmh.version>1.37</jmh.version>
         <!-- What ours is measured against. -->
-        <resilience4j.version>2.4.0</resilience4j.version>
         <micrometer.version>1.18.1</micrometer.version>
         <failsafe.version>3.3.2</failsafe.version>
         <grpc.version>1.86.0</grpc.version>

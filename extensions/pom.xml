@@ -26,6 +26,7 @@
         <module>rewrite</module>
         <module>s3</module>
         <module>sftp</module>
+        <module>spring-ai</module>
         <module>spring-boot</module>
         <module>spring-boot-test</module>
         <module>workflow</module>

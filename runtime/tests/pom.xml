@@ -138,6 +138,7 @@
                         <include>dev.reknit.runtime.durable</include>
                         <include>dev.reknit.runtime.fallback.ErrorParameterTest</include>
                         <include>dev.reknit.runtime.jmx.Copied</include>
+                        <include>dev.reknit.runtime.redundancy.MemberMetersTest</include>
                         <include>dev.reknit.runtime.redundancy.PoolOutageTest</include>
                         <include>dev.reknit.runtime.redundancy.PoolTestingTest</include>
                         <include>dev.reknit.runtime.retry.ArgumentsTest</include>

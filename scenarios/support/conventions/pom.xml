@@ -37,6 +37,11 @@
         </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>
+            <artifactId>reknit-spring-ai</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
             <artifactId>reknit-workflow</artifactId>
             <scope>test</scope>
         </dependency>

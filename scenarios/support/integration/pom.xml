@@ -22,6 +22,7 @@
         <module>../../frameworks/platforms</module>
         <module>../../faults/remote-storage</module>
         <module>../../faults/soak</module>
+        <module>../../frameworks/spring-ai</module>
         <module>../../frameworks/starter</module>
         <module>../../faults/stops</module>
         <module>../../faults/tenants</module>
@@ -35,6 +36,7 @@
         <module>../../../samples/two-phase-commit</module>
         <module>../../../samples/load-balancer</module>
         <module>../../../samples/booking</module>
+        <module>../../../samples/assistant</module>
         <module>../../../benchmarks</module>
     </modules>
 

@@ -11,7 +11,8 @@ module dev.reknit.workflow {
     exports dev.reknit.workflow.internal;
     exports dev.reknit.workflow.internal.engine to
             dev.reknit.springboot;
-
+    exports dev.reknit.workflow.internal.execution to
+            dev.reknit.springai;
     // JMX needs unqualified exports.
     exports dev.reknit.workflow.internal.operator;
     exports dev.reknit.workflow.internal.store;

@@ -117,6 +117,17 @@ public @interface RateLimit {
     int permitsParameter() default -1;
 
     /**
+     * The name of a method that takes the result, and returns the amount that the call has really used, as an
+     * {@code int} or {@code long}; empty for none. The amount multiplies {@link #permits()}, and a negative one means
+     * that it is unknown. The permits that the attempt has taken are then only an estimate: the limit gets the surplus
+     * back, and later calls wait for any deficit. For a stream, the amounts of all elements are added.
+     *
+     * <p>An attempt that fails costs its estimate, unless it is known not to have been executed. The type must be
+     * {@code FIXED} or {@code SMOOTH}. Example: {@code permitsUsed = "tokens"} with {@code long tokens(Answer answer)}.
+     */
+    String permitsUsed() default "";
+
+    /**
      * Whether a delay that the callee asks for pauses the limit for all calls that share it. The delay comes from a
      * {@link RetryAfter} failure or from a {@link Classifier}, and is capped by {@link Classify#maxRetryAfter()}.
      * During the pause, calls wait up to {@link #maxWait()} or

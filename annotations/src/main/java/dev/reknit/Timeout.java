@@ -49,7 +49,16 @@ public @interface Timeout {
     @InUnit("unit")
     long value() default 1000;
 
-    /** The unit of {@link #value()}. */
+    /**
+     * How long a stream may take for each element after the first, and for its end, in {@link #unit()}; 0 for no limit.
+     * Only the time in which the subscriber waits counts. A stream that exceeds it is cancelled, and its subscriber gets
+     * a {@link TimeoutException} without a retry. {@link #value()} limits the time to the first element. Example:
+     * {@code value = 30_000, betweenElements = 5_000}.
+     */
+    @InUnit("unit")
+    long betweenElements() default 0;
+
+    /** The unit of {@link #value()} and {@link #betweenElements()}. */
     ChronoUnit unit() default ChronoUnit.MILLIS;
 
     /** How the attempt is ended. */

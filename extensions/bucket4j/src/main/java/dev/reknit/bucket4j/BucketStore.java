@@ -2,11 +2,13 @@ package dev.reknit.bucket4j;
 
 import dev.reknit.RateLimitType;
 import dev.reknit.runtime.RateLimitStore;
+import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.VerboseResult;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -14,19 +16,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs Bucket4j's blocking requests on a few dedicated threads, so that requests to any back end can time out, and
  * asynchronous methods do not block.
  */
-final class BucketStore implements RateLimitStore {
+final class BucketStore implements RateLimitStore.Settling {
     private static final int THREADS = 8;
     private static final int MAX_EXHAUSTED = 10_000;
+    private static final Duration MAX_REFILL = Duration.ofDays(36_525);
 
     private final ProxyManager<String> buckets;
     private final Runnable housekeeping;
@@ -38,6 +45,13 @@ final class BucketStore implements RateLimitStore {
      * the back end.
      */
     private final Map<Demand, Long> exhaustedUntil = new ConcurrentHashMap<>();
+
+    /** The differences that the back end does not have yet, by bucket. A request first applies that of its bucket. */
+    private final Map<String, Long> unsettled = new ConcurrentHashMap<>();
+
+    /** Let only one thread at a time apply the difference of a bucket, which its hash selects. */
+    private final List<Lock> settlementLocks =
+            Stream.<Lock>generate(ReentrantLock::new).limit(THREADS * THREADS).toList();
 
     private volatile long lastAnswerNanos = System.nanoTime();
 
@@ -90,6 +104,60 @@ final class BucketStore implements RateLimitStore {
         });
     }
 
+    @Override
+    public void settle(PermitRequest request, long difference) {
+        String bucket = id(request);
+        addUnsettled(bucket, difference);
+        if (difference < 0) {
+            exhaustedUntil.keySet().removeIf(each -> each.bucket().equals(bucket));
+        }
+        try {
+            threads.execute(() -> {
+                try {
+                    applyUnsettled(bucket, request);
+                } catch (InterruptedException | RuntimeException _) {
+                    // The next request for this bucket tries again, and reports the outage.
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            // The store was closed during the call.
+        }
+    }
+
+    private void addUnsettled(String bucket, long difference) {
+        unsettled.merge(bucket, difference, (one, other) -> one + other == 0 ? null : one + other);
+    }
+
+    /** After a failure, whose outcome is unknown, a deficit may be taken twice, but no permit is returned twice. */
+    private void applyUnsettled(String bucket, PermitRequest request) throws InterruptedException {
+        if (!unsettled.containsKey(bucket)) {
+            return;
+        }
+        Lock lock = settlementLocks.get(Math.floorMod(bucket.hashCode(), settlementLocks.size()));
+        lock.lockInterruptibly();
+        try {
+            long difference = unsettled.getOrDefault(bucket, 0L);
+            Bucket stored = buckets.getProxy(bucket, () -> configuration(request));
+            if (difference > 0) {
+                stored.consumeIgnoringRateLimits(Math.min(difference, maxDeficit(request)));
+                addUnsettled(bucket, -difference);
+            } else if (difference < 0) {
+                try {
+                    stored.addTokens(-difference);
+                } finally {
+                    addUnsettled(bucket, -difference);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Bucket4j rejects a deficit whose time to refill overflows. */
+    private static long maxDeficit(PermitRequest request) {
+        return (long) ((double) MAX_REFILL.toNanos() / request.window().toNanos() * request.permits()) + 1;
+    }
+
     private void serve(Demand demand, PermitRequest request, CompletableFuture<Reservation> answer) {
         try {
             Reservation known = knownRejection(demand, request);
@@ -102,6 +170,7 @@ final class BucketStore implements RateLimitStore {
     }
 
     private Reservation ask(Demand demand, PermitRequest request) throws InterruptedException {
+        applyUnsettled(demand.bucket(), request);
         long began = System.nanoTime();
         AtomicLong delay = new AtomicLong();
         // The blocking API reserves a permit and then parks. This strategy records the wait time instead of parking.

@@ -246,4 +246,29 @@ class Bucket4jRateLimitsTest {
                     : "";
         }
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FIXED", "SMOOTH"})
+    void settledLimit_returnsAndOwesTheDifference_forAllInstances(RateLimitType type) throws Exception {
+        Guard guard = Guard.of(
+                "settled",
+                perDay(100)
+                        .with(RateLimit::type, type)
+                        .amount(RateLimit::permitsUsed, (Object result) -> result instanceof Integer used ? used : -1));
+        try (Instance a = new Instance(url, PATIENT);
+                Instance b = new Instance(url, PATIENT)) {
+            for (int i = 0; i < 120; i++) {
+                a.environment.call(() -> guard.call("free", () -> 0));
+            }
+            a.environment.call(() -> guard.call("dear", () -> 250));
+
+            assertThat(a.admits(guard, "dear")).isFalse();
+            assertThatThrownBy(b.start(guard, "dear")::join)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            RateLimitException.class,
+                            each -> assertThat(each.retryAfter()).isBetween(Duration.ofHours(36), Duration.ofDays(2)));
+            assertThat(b.admits(guard, "free")).isTrue();
+        }
+    }
 }

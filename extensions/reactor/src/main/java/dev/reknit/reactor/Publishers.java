@@ -2,6 +2,7 @@ package dev.reknit.reactor;
 
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.LazyCall;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -20,14 +21,24 @@ public final class Publishers {
     private Publishers() {}
 
     /** Guards a {@code Mono} until it completes. */
-    @SuppressWarnings("unchecked") // elements pass through unchanged
     public static <T> Mono<T> guard(Guard guard, Mono<T> source) {
-        return (Mono<T>) MonoResult.INSTANCE.defer(LazyCall.of(guard, (Mono<Object>) source));
+        return guard(guard, /* key= */ null, source);
+    }
+
+    /** Guards a {@code Mono}, with a key as for {@link Guard#call(Object, Guard.Body)}. */
+    @SuppressWarnings("unchecked") // The element passes through unchanged.
+    public static <T> Mono<T> guard(Guard guard, @Nullable Object key, Mono<T> source) {
+        return (Mono<T>) MonoResult.INSTANCE.defer(LazyCall.of(guard, key, (Mono<Object>) source));
     }
 
     /** Guards a {@code Flux} until its first element. It keeps its permits and locks until it ends. */
-    @SuppressWarnings("unchecked") // elements pass through unchanged
     public static <T> Flux<T> guard(Guard guard, Flux<T> source) {
-        return (Flux<T>) FluxResult.INSTANCE.defer(LazyCall.of(guard, (Flux<Object>) source));
+        return guard(guard, /* key= */ null, source);
+    }
+
+    /** Guards a {@code Flux}, with a key as for {@link Guard#call(Object, Guard.Body)}. */
+    @SuppressWarnings("unchecked") // The elements pass through unchanged.
+    public static <T> Flux<T> guard(Guard guard, @Nullable Object key, Flux<T> source) {
+        return (Flux<T>) FluxResult.INSTANCE.defer(LazyCall.of(guard, key, (Flux<Object>) source));
     }
 }

@@ -73,6 +73,24 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return null;
     }
 
+    /**
+     * Returns whether a result may be a stream, for an attribute that needs to follow its elements.
+     *
+     * @throws IllegalArgumentException if the result is a stream whose elements the policies cannot see
+     * @hidden Internal; not part of the API.
+     */
+    default boolean mayStream(String attribute) {
+        DeferredResult<?> adapter = deferred();
+        if (adapter == null || adapter.givesOneValue()) {
+            return asynchronous() && isGuard();
+        }
+        if (!(adapter instanceof ReactiveResult)) {
+            throw new IllegalArgumentException(attribute + " on " + site() + ": the adapter of "
+                    + adapter.type().getName() + " does not show its elements; return a Flow.Publisher");
+        }
+        return true;
+    }
+
     /** Returns whether the position of an argument, such as a stream, must be recorded before the first attempt. */
     default boolean hasRewindableParameter() {
         return false;
@@ -104,6 +122,15 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
      * @hidden Internal; not part of the API.
      */
     default boolean isPooled() {
+        return false;
+    }
+
+    /**
+     * Returns whether this is the lambda of a {@link Guard}.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default boolean isGuard() {
         return false;
     }
 
@@ -175,6 +202,17 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
      * @throws IllegalArgumentException if nothing of that name takes a result and returns {@code boolean}
      */
     ResultTest resultTest(String attribute, String name);
+
+    /**
+     * Resolves a method that reads an amount from a result. The invoker takes the result as its only argument, and
+     * returns a {@link Number}.
+     *
+     * @throws IllegalArgumentException if nothing of that name takes a result and returns an {@code int} or {@code long}
+     * @hidden Internal; not part of the API.
+     */
+    default Invoker resultAmount(String attribute, String name) {
+        throw new IllegalArgumentException(attribute + " is not available on " + site());
+    }
 
     /**
      * Resolves an alternate: a method with the same parameters and result type that runs in place of this one.

@@ -19,6 +19,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,10 @@ public final class GuardedField {
     private final MethodHandles.Lookup lookup;
     private final Field field;
     private final Site site;
+
+    /** The annotations that an integration supplies in place of those of the field. */
+    private final List<Annotation> declared;
+
     private final Environment environment;
     private final boolean appliesSettings;
 
@@ -61,10 +66,17 @@ public final class GuardedField {
      *
      * @param appliesSettings false to use the annotations as written
      */
-    public GuardedField(MethodHandles.Lookup lookup, Field field, Environment environment, boolean appliesSettings) {
+    public GuardedField(
+            MethodHandles.Lookup lookup,
+            Field field,
+            Site site,
+            List<Annotation> declared,
+            Environment environment,
+            boolean appliesSettings) {
+        this.declared = declared;
         this.lookup = lookup;
         this.field = field;
-        this.site = new Site(lookup.lookupClass(), field.getName());
+        this.site = site;
         this.environment = environment;
         this.appliesSettings = appliesSettings;
         // Overrides requires a method, but reads it only to locate an annotation. This class always passes the
@@ -90,7 +102,7 @@ public final class GuardedField {
 
     /** Selects the field's named configuration, and returns its annotation as configured. */
     public Redundant settings(Redundant written) {
-        Configured onField = MetaAnnotations.by(field, Configured.class);
+        Configured onField = onField(Configured.class);
         Configured named = onField != null ? onField : MetaAnnotations.by(site.owner(), Configured.class);
         fieldKeys
                 .select(named == null ? "" : named.value(), /* onMethod= */ onField != null)
@@ -98,10 +110,24 @@ public final class GuardedField {
                         .configuration()
                         .withoutEffect(site, fieldKeys, new UnreachedDurations.Found("Configured", "value", problem)));
         // The annotation is on the field itself, so the keys of the field's class do not apply.
-        Redundant configured =
-                fieldKeys.apply(written, /* onMethod= */ true, () -> AnnotationLookup.explicit(field, Redundant.class));
+        Redundant configured = fieldKeys.apply(written, /* onMethod= */ true, () -> explicit(written));
         effective = configured;
         return configured != null ? configured : SyntheticAnnotation.of(written, DISABLED);
+    }
+
+    private <A extends Annotation> @Nullable A onField(Class<A> type) {
+        for (Annotation each : declared) {
+            if (type.isInstance(each)) {
+                return type.cast(each);
+            }
+        }
+        return MetaAnnotations.by(field, type);
+    }
+
+    private Set<String> explicit(Redundant settings) {
+        return declared.isEmpty()
+                ? AnnotationLookup.explicit(field, Redundant.class)
+                : SyntheticAnnotation.explicit(settings);
     }
 
     boolean isVote() {
@@ -113,7 +139,7 @@ public final class GuardedField {
     public PolicyView view() {
         Redundant inForce = effective;
         return inForce != null
-                ? fieldKeys.view(inForce, AnnotationLookup.explicit(field, Redundant.class))
+                ? fieldKeys.view(inForce, explicit(inForce))
                 : fieldKeys.disabled().stream()
                         .filter(each -> each.name().equals("Redundant"))
                         .findAny()
@@ -171,7 +197,7 @@ public final class GuardedField {
      * @param onInterface the annotation of the interface; null for none
      */
     private <A extends Annotation> @Nullable A qualifierOfField(Class<A> type, @Nullable A onInterface) {
-        A onField = MetaAnnotations.by(field, type);
+        A onField = onField(type);
         if (onField != null) {
             return fieldKeys.apply(onField, /* onMethod= */ true);
         }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +113,11 @@ final class GuardedLambda implements Guarded, GuardTarget {
     }
 
     @Override
+    public boolean isGuard() {
+        return true;
+    }
+
+    @Override
     public int keyParameter() {
         return KEY;
     }
@@ -186,6 +192,14 @@ final class GuardedLambda implements Guarded, GuardTarget {
         Predicate<@Nullable Object> test = (Predicate<@Nullable Object>)
                 lambda(Predicate.class, attribute, name, "test(" + asMethodReference(attribute) + ", result -> ...)");
         return (self, result) -> test.test(result);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The caller of PolicySettings.amount has chosen the type of the results.
+    public Invoker resultAmount(String attribute, String name) {
+        ToLongFunction<@Nullable Object> amount = (ToLongFunction<@Nullable Object>) lambda(
+                ToLongFunction.class, attribute, name, "amount(" + asMethodReference(attribute) + ", result -> ...)");
+        return (_, arguments) -> amount.applyAsLong(arguments[0]);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One subscription to a guarded stream. The policies judge each attempt by its first element. An emitted element cannot
  * be retracted, so the rest of the chosen stream, including any failure, reaches the subscriber unchanged. Permits and
- * locks are held until that stream ends.
+ * locks are held until that stream ends, and a {@link StreamWatch} may follow it.
  *
  * <p>Each attempt gets the subscriber's demand, but at least one element. The policies normally decide inside the first
  * {@code onNext}, so no element waits. Otherwise, as while a hedge awaits its rival, the requested elements are queued.
@@ -205,8 +206,31 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
         private boolean isEndEmitted;
         private @Nullable Throwable failure;
 
+        /** Null unless a layer follows the elements. Set before the start. */
+        private @Nullable StreamWatch watch;
+
         OpenedStream(Flow.Publisher<Object> publisher) {
             this.publisher = publisher;
+        }
+
+        @Override
+        StreamWatch watch(Environment environment) {
+            if (watch == null) {
+                watch = new StreamWatch(environment, this::abort);
+            }
+            return watch;
+        }
+
+        private void abort(Throwable stall) {
+            Flow.Subscription from;
+            synchronized (GuardedStream.this) {
+                from = source;
+            }
+            try {
+                Objects.requireNonNull(from).cancel();
+            } finally {
+                end(stall);
+            }
         }
 
         @Override
@@ -219,7 +243,7 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
             synchronized (GuardedStream.this) {
                 isDraining = false; // The subscriber may have thrown the exception.
             }
-            end(thrown);
+            onError(thrown);
         }
 
         boolean isDiscarded() {
@@ -244,6 +268,9 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
                 }
             }
             dropped.forEach(discardHook);
+            if (watch != null) {
+                boolean _ = watch.end(/* isComplete= */ false);
+            }
             if (hasEnded) {
                 onCancel(() -> {});
             }
@@ -271,12 +298,26 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
                 requested = wanted;
             }
             if (from != null && !isStopped()) {
+                if (watch != null) {
+                    watch.requested(more);
+                }
                 from.request(more);
             }
         }
 
         @Override
         public void onNext(Object element) {
+            if (watch == null) {
+                receive(element);
+            } else if (watch.arrived(element)) {
+                receive(element);
+                watch.handled();
+            } else {
+                discard(element);
+            }
+        }
+
+        private void receive(Object element) {
             if (isStopped()) {
                 discard(element);
                 return;
@@ -311,12 +352,16 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
 
         @Override
         public void onComplete() {
-            end(null);
+            if (watch == null || watch.end(/* isComplete= */ true)) {
+                end(null);
+            }
         }
 
         @Override
         public void onError(Throwable thrown) {
-            end(thrown);
+            if (watch == null || watch.end(/* isComplete= */ false)) {
+                end(thrown);
+            }
         }
 
         private void end(@Nullable Throwable thrown) {

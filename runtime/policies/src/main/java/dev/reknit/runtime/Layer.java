@@ -1,6 +1,8 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.Internal;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,16 @@ public interface Layer {
      */
     default CompletionStage<?> started(CompletionStage<?> stage) {
         return stage;
+    }
+
+    /**
+     * Returns the settings with which this layer follows the stream of the current attempt; null for none.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    default @Nullable Consumer<StreamWatch> watch() {
+        return null;
     }
 
     /**

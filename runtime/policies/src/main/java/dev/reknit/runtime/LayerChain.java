@@ -9,6 +9,7 @@ import dev.reknit.runtime.metrics.Counter;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -450,6 +451,17 @@ final class LayerChain {
             }
         }
         return all;
+    }
+
+    /** Lets the layers that ask for it follow the stream of an attempt. */
+    void watch(LazyStage attempt) {
+        for (Layer each : layers) {
+            Consumer<StreamWatch> settings = each.watch();
+            StreamWatch watch = settings == null ? null : attempt.watch(run.environment());
+            if (settings != null && watch != null) {
+                settings.accept(watch);
+            }
+        }
     }
 
     /** Passes the stage of an attempt through {@link Layer#started}, and returns the stage to follow. */

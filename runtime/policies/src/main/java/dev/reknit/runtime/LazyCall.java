@@ -125,10 +125,10 @@ public abstract class LazyCall<T>
 
     /** Returns the call of a guard whose attempts subscribe to a source, for {@link #run}. */
     @SuppressWarnings("unchecked") // The stage is only read.
-    public static <T> DeferredResult.Call<T> of(Guard guard, T source) {
-        return work -> {
+    public static <T> DeferredResult.Call<T> of(Guard guard, @Nullable Object key, T source) {
+        return DeferredCall.withContext(work -> {
             LazyCall<T> subscription = (LazyCall<T>) work;
-            Object stage = guard.callStage(/* key= */ null, new Source<>(subscription, source));
+            Object stage = guard.callStage(key, new Source<>(subscription, source));
             if (stage == source) { // The guard has no policies.
                 stage = work.apply(source);
             }
@@ -137,7 +137,7 @@ public abstract class LazyCall<T>
                 LazyStage.start(stage);
             }
             return (CompletableFuture<@Nullable Object>) Objects.requireNonNull(stage);
-        };
+        });
     }
 
     /** The body of a guard, which returns the same source for each attempt. A known value stays on the fast path. */

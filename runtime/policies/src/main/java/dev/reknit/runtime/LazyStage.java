@@ -56,6 +56,12 @@ public abstract class LazyStage extends CompletableFuture<@Nullable Object> {
         admitted = admissions;
     }
 
+    /** Returns the watch of the work's elements; null if the work has a single value. Call it before the start. */
+    @Nullable
+    StreamWatch watch(Environment environment) {
+        return null;
+    }
+
     /** Passes the outcome of the work to a call. Call it before the start. */
     final void reportTo(PendingCall call) {
         pending = call;

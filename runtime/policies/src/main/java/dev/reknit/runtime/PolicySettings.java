@@ -143,6 +143,32 @@ public final class PolicySettings<A extends Annotation> {
         return withLambdas(name, Map.of(LAMBDA, typed)).set(name, LAMBDA);
     }
 
+    /**
+     * Supplies a lambda that reads an amount from a result, in place of the method that an attribute names, as in
+     * {@code amount(RateLimit::permitsUsed, Answer::tokens)}.
+     */
+    public <R> PolicySettings<A> amount(Function<? super A, String> attribute, ToLongFunction<R> amount) {
+        String name = attributeName(attribute);
+        return withLambdas(name, Map.of(LAMBDA, amount)).set(name, LAMBDA);
+    }
+
+    /**
+     * Returns these settings with the values and lambdas of others, which win; null if those are of another policy.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Internal
+    public @Nullable PolicySettings<A> overriddenBy(PolicySettings<?> others) {
+        if (others.type != type) {
+            return null;
+        }
+        Map<String, Object> allValues = new LinkedHashMap<>(values);
+        allValues.putAll(others.values);
+        Map<String, Map<String, Object>> allLambdas = new LinkedHashMap<>(lambdas);
+        allLambdas.putAll(others.lambdas);
+        return new PolicySettings<>(type, allValues, allLambdas, importedName);
+    }
+
     /** Sets a fallback in place of a method name, such as for {@code Fallback::fallbackMethod}. */
     public PolicySettings<A> answer(Function<? super A, String> attribute, Answer answer) {
         String name = attributeName(attribute);
@@ -183,8 +209,10 @@ public final class PolicySettings<A extends Annotation> {
      * Returns an annotation with these values.
      *
      * @throws IllegalArgumentException if an attribute without default has no value
+     * @hidden Internal; not part of the API.
      */
-    A annotation() {
+    @Internal
+    public A annotation() {
         return SyntheticAnnotation.of(type, values);
     }
 

@@ -35,6 +35,18 @@ public interface RateLimitStore {
         return reserve(request);
     }
 
+    /** A store that supports {@link dev.reknit.RateLimit#permitsUsed()}. */
+    interface Settling extends RateLimitStore {
+
+        /**
+         * Takes further permits even if none are left, or returns permits if the difference is negative. It must neither
+         * block nor throw. If the back end is down, a positive difference must be applied later.
+         *
+         * @param request identifies the limit
+         */
+        void settle(PermitRequest request, long difference);
+    }
+
     /**
      * A request for the permits of one call.
      *

@@ -97,6 +97,22 @@ public final class RateLimitStores {
         }
     }
 
+    /**
+     * Returns the store for a limit that is settled.
+     *
+     * @throws RefusedCallException if the store cannot settle
+     * @hidden Internal; not part of the API.
+     */
+    public RateLimitStore.Settling settling(Site site) {
+        RateLimitStore store = current(site);
+        if (store instanceof RateLimitStore.Settling settling) {
+            return settling;
+        }
+        throw new RefusedCallException(
+                "RateLimit.permitsUsed on " + site + ": " + store.getClass().getName()
+                        + " cannot settle a limit; remove permitsUsed, or implement RateLimitStore.Settling");
+    }
+
     private synchronized RateLimitStore current(Site site) {
         if (installed.isEmpty()) {
             throw new IllegalStateException(

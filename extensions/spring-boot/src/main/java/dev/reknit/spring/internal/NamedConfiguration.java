@@ -120,15 +120,18 @@ public record NamedConfiguration(
      * @param enabled Whether the policy is enabled.
      * @param discardLateResult Whether a checkpointed method that returns after its timeout fails, although its changes
      *     stay.
+     * @param betweenElements How long a stream may take for each element after the first, and for its end; 0 for no
+     *     limit.
      * @param executor The executor for attempts that run outside the caller's thread.
      * @param mode How the attempt is ended.
      * @param name The name of this timeout in exported meters; empty for none.
-     * @param unit The unit of value.
+     * @param unit The unit of value and between-elements.
      * @param value How long an attempt may take; 0 or more.
      */
     public record TimeoutKeys(
             Boolean enabled,
             Boolean discardLateResult,
+            Duration betweenElements,
             Class<? extends Executor> executor,
             TimeoutMode mode,
             String name,
@@ -234,6 +237,8 @@ public record NamedConfiguration(
      * @param pauseOnRetryAfter Whether a delay that the callee asks for pauses the limit for all calls that share it.
      * @param permits The permits that each call takes; 1 to value.
      * @param permitsParameter The zero-based index of a parameter that multiplies permits; -1 for none.
+     * @param permitsUsed The name of a method that takes the result, and returns the amount that the call has really
+     *     used, as an int or long; empty for none.
      * @param scope Selects the calls that share one limit.
      * @param shared Whether all processes share the limit, through a back end such as those of reknit-bucket4j.
      * @param tenantValues With the scope TENANT, replaces value for some tenants.
@@ -254,6 +259,7 @@ public record NamedConfiguration(
             Boolean pauseOnRetryAfter,
             Integer permits,
             Integer permitsParameter,
+            String permitsUsed,
             BreakerScope scope,
             Boolean shared,
             String tenantValues,

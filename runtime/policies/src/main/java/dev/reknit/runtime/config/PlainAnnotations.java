@@ -166,13 +166,14 @@ final class PlainAnnotations {
 
     private static final class OfTimeout extends SyntheticAnnotation implements Timeout {
         static final Object[][] ATTRIBUTES = {
-            {"executor", Executor.class}, {"mode", TimeoutMode.INTERRUPT}, {"name", ""}, {"unit", ChronoUnit.MILLIS},
-            {"value", 1000L, "unit"}
+            {"betweenElements", 0L, "unit"}, {"executor", Executor.class}, {"mode", TimeoutMode.INTERRUPT},
+            {"name", ""}, {"unit", ChronoUnit.MILLIS}, {"value", 1000L, "unit"}
         };
 
         static Object create(SyntheticAnnotation contents) { return new OfTimeout(contents); }
         private OfTimeout(SyntheticAnnotation contents) { super(contents); }
 
+        @Override public long betweenElements() { return get("betweenElements"); }
         @Override public Class<? extends Executor> executor() { return get("executor"); }
         @Override public TimeoutMode mode() { return get("mode"); }
         @Override public String name() { return get("name"); }
@@ -209,8 +210,9 @@ final class PlainAnnotations {
             {"maxKeys", 100000}, {"maxWait", 0L, "maxWaitUnit"}, {"maxWaitUnit", ChronoUnit.MILLIS},
             {"minSpacing", 0L, "minSpacingUnit"}, {"minSpacingUnit", ChronoUnit.SECONDS}, {"name", ""},
             {"onOutage", OnOutage.LOCAL}, {"pauseOnRetryAfter", false}, {"permits", 1}, {"permitsParameter", -1},
-            {"scope", BreakerScope.METHOD}, {"shared", false}, {"tenantValues", ""}, {"type", RateLimitType.FIXED},
-            {"value", 100}, {"window", 1L, "windowUnit"}, {"windowUnit", ChronoUnit.SECONDS}
+            {"permitsUsed", ""}, {"scope", BreakerScope.METHOD}, {"shared", false}, {"tenantValues", ""},
+            {"type", RateLimitType.FIXED}, {"value", 100}, {"window", 1L, "windowUnit"},
+            {"windowUnit", ChronoUnit.SECONDS}
         };
 
         static Object create(SyntheticAnnotation contents) { return new OfRateLimit(contents); }
@@ -226,6 +228,7 @@ final class PlainAnnotations {
         @Override public boolean pauseOnRetryAfter() { return get("pauseOnRetryAfter"); }
         @Override public int permits() { return get("permits"); }
         @Override public int permitsParameter() { return get("permitsParameter"); }
+        @Override public String permitsUsed() { return get("permitsUsed"); }
         @Override public BreakerScope scope() { return get("scope"); }
         @Override public boolean shared() { return get("shared"); }
         @Override public String tenantValues() { return get("tenantValues"); }

@@ -36,6 +36,7 @@ public enum RuntimeCode implements Condition {
             "ratelimit", ERROR, "back end of shared rate limits is down, onOutage applies", "failure", ""),
     RATE_LIMIT_STORE_RECOVERED("ratelimit", INFO, "back end of shared rate limits has recovered", "", ""),
     RATE_LIMIT_CLEANUP_FAILED("ratelimit", WARN, "idle rate limit buckets not deleted", "table sqlState", ""),
+    RATE_LIMIT_UNSETTLED("ratelimit", WARN, "method of permitsUsed threw, the estimate stands", "at failure", ""),
     RATE_LIMIT_NESTED(
             "ratelimit",
             WARN,

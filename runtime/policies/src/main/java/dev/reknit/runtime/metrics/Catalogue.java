@@ -116,6 +116,14 @@ public final class Catalogue {
     public static final MeterType FAULTS =
             counter("ft.redundant.faults.total", "Failed calls of an instance, by kind of failure", "method", "fault");
 
+    /** {@code ft.redundant.member.calls.total}. */
+    public static final MeterType MEMBER_CALLS = counter(
+            "ft.redundant.member.calls.total", "Calls of a member by outcome", "method", "member", "memberResult");
+
+    /** {@code ft.redundant.member.duration}. */
+    public static final MeterType MEMBER_DURATION =
+            histogram("ft.redundant.member.duration", "How long the calls of a member took", "method", "member");
+
     /** {@code ft.redundant.failover.duration}. */
     public static final MeterType FAILOVER_DURATION =
             histogram("ft.redundant.failover.duration", "Time to fail over to another replica", "method");
@@ -315,6 +323,8 @@ public final class Catalogue {
                 REDUNDANT_CALLS,
                 INSTANCES,
                 FAULTS,
+                MEMBER_CALLS,
+                MEMBER_DURATION,
                 FAILOVER_DURATION,
                 RELIABILITY_CHANGES,
                 RELIABILITY_TIME,

@@ -14,6 +14,9 @@ import java.lang.invoke.VarHandle;
  * <p>To apply new settings, {@link #adopt} <i>seals</i> the current window, so that it grants nothing more, and
  * replaces it by a copy with the remaining permits. Calls spin while they see a sealed window.
  *
+ * <p>{@link #settle} replaces the window in the same way. If the window cannot cover the permits, it <i>owes</i> the
+ * rest, and each further window length pays off as many as a window has.
+ *
  * <p>Lock-free. Allocates one object for each exhausted window.
  */
 final class FixedLimit implements Limit {
@@ -54,8 +57,9 @@ final class FixedLimit implements Limit {
             // Read the clock after reading the window, so that the window cannot have begun later than now.
             long now = clock.nanoTime();
             long elapsed = now - window.begin;
-            if (!window.isPlaceholder() && elapsed >= 0 && elapsed < window.nanos) {
-                return window.nanos - elapsed;
+            long length = window.nanosUntilRoomFor(permits, settings);
+            if (!window.isPlaceholder() && elapsed >= 0 && elapsed < length) {
+                return length - elapsed;
             }
             boolean clockWentBack = !window.isPlaceholder() && elapsed < 0;
             if (clockWentBack) {
@@ -78,9 +82,20 @@ final class FixedLimit implements Limit {
     }
 
     @Override
+    public void settle(long difference, Clock clock) {
+        Window window;
+        Window settled;
+        do {
+            window = current;
+            settled = window.settled(difference, settings, clock.nanoTime());
+        } while (!CURRENT.compareAndSet(this, window, settled));
+    }
+
+    @Override
     public boolean isIdle(long nowNanos) {
         Window window = current;
-        return window.isPlaceholder() || nowNanos - window.begin >= window.nanos;
+        return window.isPlaceholder()
+                || nowNanos - window.begin >= window.nanosUntilRoomFor(settings.value(), settings);
     }
 
     @Override
@@ -135,7 +150,11 @@ final class FixedLimit implements Limit {
          */
         private volatile int left;
 
-        Window(long begin, long nanos, long acceptedBefore, int takenBefore, int quota, int left) {
+        /** The permits that later windows must pay. If there are any, this window has none left. */
+        private final long owed;
+
+        Window(long begin, long nanos, long acceptedBefore, int takenBefore, int quota, int left, long owed) {
+            this.owed = owed;
             this.begin = begin;
             this.nanos = nanos;
             this.acceptedBefore = acceptedBefore;
@@ -146,7 +165,7 @@ final class FixedLimit implements Limit {
 
         /** Creates the window before the first call, which has no permits and counts as ended. */
         static Window placeholder(long begin) {
-            return new Window(begin, 0, 0, 0, 0, 0);
+            return new Window(begin, 0, 0, 0, 0, 0, 0);
         }
 
         boolean isPlaceholder() {
@@ -175,15 +194,51 @@ final class FixedLimit implements Limit {
             return quota - Math.max(0, left);
         }
 
-        /** Returns the next window, with the permits of one call taken. */
+        /** Returns the time from the begin of this window to that of the first later one that can grant the permits. */
+        long nanosUntilRoomFor(int permits, RateLimitSettings settings) {
+            long windows = Math.ceilDiv(owed + Math.min(permits, settings.value()), settings.value());
+            return windows == 1 ? nanos : (long) Math.min(RateLimitNumbers.LONGEST_NANOS, (double) windows * nanos);
+        }
+
+        /** Returns the permits that are still owed at the begin of a window that would replace this one now. */
+        private long owedAt(long now, RateLimitSettings settings) {
+            long unusedWindows = owed == 0 ? 0 : Math.clamp((now - begin) / nanos - 1, 0, owed / settings.value() + 1);
+            return Math.max(0, owed - unusedWindows * settings.value());
+        }
+
+        /** Returns the next window, with the owed permits and those of one call taken. */
         Window next(long now, RateLimitSettings settings, int permits) {
+            int paid = (int) Math.min(owedAt(now, settings), settings.value());
             return new Window(
                     now,
                     settings.windowNanos(),
                     acceptedBefore + taken(),
-                    /* takenBefore= */ 0,
-                    /* quota= */ settings.value(),
-                    /* left= */ Math.max(0, settings.value() - permits));
+                    /* takenBefore= */ paid,
+                    /* quota= */ settings.value() - paid,
+                    /* left= */ Math.max(0, settings.value() - paid - permits),
+                    /* owed= */ 0);
+        }
+
+        /** Seals this window, and returns a copy with more or fewer permits taken, or the next one if it has ended. */
+        Window settled(long difference, RateLimitSettings settings, long now) {
+            int taken = seal();
+            boolean hasEnded = isPlaceholder() || now - begin >= nanos;
+            long before = hasEnded ? owedAt(now, settings) : owed + takenBefore + taken;
+            long used = Math.clamp(before + difference, 0, RateLimitNumbers.MAX_USED);
+            int covered = (int) Math.min(used, settings.value());
+            return new Window(
+                    hasEnded ? now : begin,
+                    settings.windowNanos(),
+                    acceptedBefore + taken,
+                    /* takenBefore= */ covered,
+                    /* quota= */ settings.value() - covered,
+                    /* left= */ settings.value() - covered,
+                    /* owed= */ used - covered);
+        }
+
+        /** Grants nothing more, and returns the permits taken from this object. A placeholder needs no seal. */
+        private int seal() {
+            return isPlaceholder() ? 0 : quota - Math.max(0, (int) LEFT.getAndSet(this, SEALED));
         }
 
         /**
@@ -191,7 +246,8 @@ final class FixedLimit implements Limit {
          * left.
          */
         Window movedTo(long now) {
-            return new Window(now, nanos, acceptedBefore + taken(), takenBefore + quota, /* quota= */ 0, /* left= */ 0);
+            return new Window(
+                    now, nanos, acceptedBefore + taken(), takenBefore + quota, /* quota= */ 0, /* left= */ 0, owed);
         }
 
         /** Seals this window, and returns a copy with other settings. */
@@ -201,16 +257,19 @@ final class FixedLimit implements Limit {
                 // its compare-and-set and retries.
                 return placeholder(begin);
             }
-            int taken = quota - Math.max(0, (int) LEFT.getAndSet(this, SEALED));
+            int taken = seal();
             int takenOfAll = takenBefore + taken;
-            int more = Math.max(0, settings.value() - takenOfAll);
+            int room = Math.max(0, settings.value() - takenOfAll);
+            int paid = (int) Math.min(owed, room);
+            int more = room - paid;
             return new Window(
                     begin,
                     settings.windowNanos(),
                     acceptedBefore + taken,
-                    takenOfAll,
+                    takenOfAll + paid,
                     /* quota= */ more,
-                    /* left= */ more);
+                    /* left= */ more,
+                    owed - paid);
         }
     }
 }

@@ -29,6 +29,12 @@ interface Limit {
     /** Applies other settings of the same type; earlier calls still count. Must not be called concurrently. */
     void adopt(RateLimitSettings settings, Clock clock);
 
+    /**
+     * Takes further permits even if none are left, or returns permits if the difference is negative. Later calls wait
+     * until a deficit is replenished. Must not be called concurrently, or with {@link #adopt}.
+     */
+    void settle(long difference, Clock clock);
+
     /** Returns the total number of permits taken. Exact while no call is in progress. */
     long accepted();
 

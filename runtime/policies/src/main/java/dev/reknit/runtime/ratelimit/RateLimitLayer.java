@@ -6,6 +6,7 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.RateLimitStore;
 import dev.reknit.runtime.RateLimitStores;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.StreamWatch;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,19 @@ final class RateLimitLayer implements Layer {
 
     /** Whether the current attempt got its permit within the {@link AttemptReserve}. */
     private boolean isLate;
+
+    /** The source of the current attempt's permits. */
+    private volatile PermitOrigin origin = PermitOrigin.LOCAL;
+
+    /** Null unless the limit is settled, and has admitted the current attempt. */
+    private volatile @Nullable Settlement settlement;
+
+    private enum PermitOrigin {
+        LOCAL,
+        BACK_END,
+        /** The attempt was admitted without permits, during an outage of the back end. */
+        NONE
+    }
 
     RateLimitLayer(RateLimitPolicy policy, Run run) {
         this.policy = policy;
@@ -84,6 +99,12 @@ final class RateLimitLayer implements Layer {
             }
         }
         policy.admitOrReject(outcome);
+        settlement = origin == PermitOrigin.NONE ? null : policy.settlement(run, origin == PermitOrigin.BACK_END);
+    }
+
+    @Override
+    public @Nullable Consumer<StreamWatch> watch() {
+        return settlement;
     }
 
     private long now() {
@@ -120,8 +141,10 @@ final class RateLimitLayer implements Layer {
      */
     private CompletableFuture<Long> toRequest(Optional<RateLimitStore.Reservation> answer, long waitLimit) {
         if (answer.isEmpty()) {
+            origin = policy.onOutage() == OnOutage.LOCAL ? PermitOrigin.LOCAL : PermitOrigin.NONE;
             return duringOutage(waitLimit);
         }
+        origin = PermitOrigin.BACK_END;
         long delay = answer.get().delay().toNanos();
         boolean granted = answer.get().granted();
         policy.state().count(granted);
@@ -175,11 +198,17 @@ final class RateLimitLayer implements Layer {
             reserve.noteAnswer(now() - admittedAt);
         }
         policy.ended(run);
+        Settlement admitted = settlement;
+        if (admitted != null) {
+            settlement = null;
+            admitted.attemptEnded();
+        }
         return PASS;
     }
 
     @Override
     public @Nullable Runnable abandoned() {
+        settlement = null; // The attempt may still be running, so its estimate stands.
         abandonSignal.complete(true);
         abandonSignal = new CompletableFuture<>();
         return null;

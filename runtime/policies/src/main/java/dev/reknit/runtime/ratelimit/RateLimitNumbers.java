@@ -7,6 +7,7 @@ import dev.reknit.runtime.time.Nanos;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The numeric attributes of a {@link RateLimit}, and their allowed ranges. The runtime fills it from the annotation and
@@ -16,6 +17,9 @@ public record RateLimitNumbers(
         int value, long window, ChronoUnit windowUnit, long minSpacing, ChronoUnit minSpacingUnit, RateLimitType type) {
     /** The maximum window length, 100 years. Longer windows are useless, and could make time differences overflow. */
     static final long LONGEST_NANOS = Nanos.of(36_525, ChronoUnit.DAYS);
+
+    /** The most permits that a settlement counts, so that sums cannot overflow. */
+    static final long MAX_USED = 1L << 50;
 
     /** The values that {@code permitsParameter} may have. */
     public static final String WEIGHTS =
@@ -99,6 +103,22 @@ public record RateLimitNumbers(
                     "pauseOnRetryAfter", "true", "false with shared = true, since other processes would not pause"));
         }
         return found;
+    }
+
+    /** Checks the attribute {@code permitsUsed}. */
+    public List<Violation> violations(String permitsUsed) {
+        return permitsUsed.isEmpty() || type != RateLimitType.ROLLING
+                ? List.of()
+                : List.of(new Violation(
+                        "type", type.name(), "FIXED or SMOOTH with permitsUsed, since a call may overdraw a window"));
+    }
+
+    /** Checks the value of each tenant like {@code value}. */
+    public List<Violation> violations(Map<String, Integer> tenantValues) {
+        return tenantValues.entrySet().stream()
+                .filter(each -> each.getValue() > maxPermits())
+                .map(each -> new Violation("tenantValues", each.toString(), "1 to " + maxPermits() + ", as for value"))
+                .toList();
     }
 
     /** Returns whether the minimum spacing alone keeps the call rate within the limit. */

@@ -8,6 +8,8 @@ import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
+import dev.reknit.runtime.Guarded;
+import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
@@ -15,6 +17,7 @@ import dev.reknit.runtime.RateLimitStore;
 import dev.reknit.runtime.RateLimitStores;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.SlowPathSignal;
+import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.context.Contexts;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
@@ -33,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +63,9 @@ final class RateLimitPolicy implements Policy {
 
     /** The number of permits that a call needs. */
     private final Weight weight;
+
+    /** Reads the amount that a result has used; null unless the limit is settled. */
+    private final @Nullable Invoker amountOfResult;
 
     private final boolean pausesOnRetryAfter;
     private final RateLimit limit;
@@ -89,6 +96,10 @@ final class RateLimitPolicy implements Policy {
         maxKeys = limit.maxKeys();
         shared = limit.shared();
         weight = Weight.of(limit, context.method());
+        amountOfResult = limit.permitsUsed().isEmpty() ? null : linkAmount(limit, context.method());
+        if (!tenantValues.isEmpty()) {
+            Violation.refuseAny(RateLimitNumbers.of(limit).violations(tenantValues), "RateLimit", "");
+        }
         pausesOnRetryAfter = limit.pauseOnRetryAfter();
         site = context.method().site();
         environment = context.environment();
@@ -99,6 +110,12 @@ final class RateLimitPolicy implements Policy {
         latestRejection =
                 context.stateOrElse(limit.scope(), limit.name().strip(), LatestRejection.class, new LatestRejection());
         meters = new RateLimitMeters(context.meters());
+    }
+
+    private static Invoker linkAmount(RateLimit limit, Guarded method) {
+        Violation.refuseAny(RateLimitNumbers.of(limit).violations(limit.permitsUsed()), "RateLimit", "");
+        boolean _ = method.mayStream("RateLimit.permitsUsed");
+        return method.resultAmount("RateLimit.permitsUsed", limit.permitsUsed());
     }
 
     @Override
@@ -123,7 +140,7 @@ final class RateLimitPolicy implements Policy {
      */
     @Override
     public Admission admission() {
-        if (shared || !weight.isConstant()) {
+        if (shared || !weight.isConstant() || amountOfResult != null) {
             return Admission.DETOUR;
         }
         if (maxWaitNanos > 0 || weight.permits() > 1) {
@@ -189,15 +206,49 @@ final class RateLimitPolicy implements Policy {
 
     /** Requests a permit from the back end. The result is empty if the back end is down. */
     CompletableFuture<Optional<RateLimitStore.Reservation>> reserve(Run run, long waitLimitNanos) {
+        RateLimitStores stores = RateLimitStores.of(environment);
+        if (amountOfResult != null) {
+            var _ = stores.settling(site); // Rejects an unsuitable back end before the call.
+        }
+        return stores.reserve(sharedRequest(run, waitLimitNanos), permits(run), site);
+    }
+
+    private RateLimitStore.PermitRequest sharedRequest(Run run, long waitLimitNanos) {
         RateLimitSettings current = settingsOf(scope.argumentOf(run));
-        RateLimitStore.PermitRequest request = new RateLimitStore.PermitRequest(
+        return new RateLimitStore.PermitRequest(
                 limit.name().strip(),
                 scope.isKeyed() ? scope.keyText(run.self(), scope.argumentOf(run)) : "",
                 current.value(),
                 Duration.ofNanos(current.windowNanos()),
                 current.type(),
                 Duration.ofNanos(waitLimitNanos));
-        return RateLimitStores.of(environment).reserve(request, permits(run), site);
+    }
+
+    /** Returns the settlement of an attempt that has just got its permits; null if this limit is not settled. */
+    @Nullable
+    Settlement settlement(Run run, boolean isOfBackEnd) {
+        if (amountOfResult == null) {
+            return null;
+        }
+        LongConsumer target;
+        if (isOfBackEnd) {
+            RateLimitStore.Settling store = RateLimitStores.of(environment).settling(site);
+            RateLimitStore.PermitRequest request = sharedRequest(run, /* waitLimitNanos= */ 0);
+            target = difference -> store.settle(request, difference);
+        } else {
+            target = difference -> settle(run, difference);
+        }
+        return new Settlement(run, amountOfResult, weight.permits(), (int) weight.of(run.arguments()), target);
+    }
+
+    /** The key may have been dropped during the call. It then returns even beyond {@code maxKeys}, with its deficit. */
+    private void settle(Run run, long difference) {
+        RateLimiter limiter;
+        do {
+            limiter = state instanceof KeyedLimiters keys
+                    ? keys.of(scope.key(run.self(), scope.argumentOf(run)), Integer.MAX_VALUE)
+                    : (RateLimiter) state;
+        } while (limiter != null && !limiter.settle(difference));
     }
 
     private RateLimitSettings settingsOf(@Nullable Object key) {

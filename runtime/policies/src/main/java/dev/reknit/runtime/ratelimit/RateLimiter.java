@@ -123,6 +123,18 @@ public final class RateLimiter implements RateLimitState {
         return Math.max(0, left);
     }
 
+    /** Applies {@link Limit#settle}. Returns false if this limiter is retired. */
+    synchronized boolean settle(long difference) {
+        if (!retiring) {
+            limit.settle(difference, clock);
+            PermitQueue waiting = queue;
+            if (waiting != null) {
+                waiting.drain();
+            }
+        }
+        return !retiring;
+    }
+
     boolean hasWaiters() {
         PermitQueue known = queue;
         return known != null && !known.isEmpty();

@@ -122,6 +122,10 @@ final class RollingLimit implements Limit {
         current = old.copy(settings, capacity, turns, clock.nanoTime());
     }
 
+    /** Does nothing. A settled limit cannot have this type, unless a method with the same name has imposed it. */
+    @Override
+    public void settle(long difference, Clock clock) {}
+
     @Override
     public boolean isIdle(long nowNanos) {
         Ring ring = current;

@@ -30,9 +30,9 @@ final class SmoothLimit implements Limit {
             // Read the clock after the state, so that no time in the state is based on a later clock reading.
             long now = clock.nanoTime();
             long missing = Math.max(0, full - now);
-            if (missing > bucket.fillNanos) {
-                // The clock went back. The wait is capped at the time to fill an empty bucket.
-                missing = bucket.fillNanos;
+            if (missing > bucket.maxMissingNanos) {
+                // The clock went back. The wait is capped at the time to fill the bucket.
+                missing = bucket.maxMissingNanos;
             }
             long cost = bucket.permitNanos * Math.min(permits, bucket.capacity);
             long wait = missing + cost - bucket.fillNanos;
@@ -41,7 +41,8 @@ final class SmoothLimit implements Limit {
                     accepted.add(permits);
                     return TAKEN;
                 }
-            } else if (full - now <= bucket.fillNanos || bucket.full.compareAndSet(full, Bucket.time(now + missing))) {
+            } else if (full - now <= bucket.maxMissingNanos
+                    || bucket.full.compareAndSet(full, Bucket.time(now + missing))) {
                 return wait;
             }
         }
@@ -50,11 +51,20 @@ final class SmoothLimit implements Limit {
     /** Applies new settings, and keeps the available permits up to the new capacity. */
     @Override
     public void adopt(RateLimitSettings settings, Clock clock) {
+        replace(settings, /* taken= */ 0, clock);
+    }
+
+    @Override
+    public void settle(long difference, Clock clock) {
+        replace(current.settings, difference, clock);
+    }
+
+    private void replace(RateLimitSettings settings, long taken, Clock clock) {
         Bucket old = current;
         long full = old.full.getAndSet(Bucket.SEALED);
         long now = clock.nanoTime();
-        long availableNanos = old.fillNanos - Math.min(old.fillNanos, Math.max(0, full - now));
-        double permits = Math.min(settings.value(), (double) availableNanos / old.permitNanos);
+        long availableNanos = old.fillNanos - Math.clamp(full - now, 0, old.maxMissingNanos);
+        double permits = Math.min(settings.value(), (double) availableNanos / old.permitNanos - taken);
         current = new Bucket(settings, permits, now);
     }
 
@@ -81,6 +91,10 @@ final class SmoothLimit implements Limit {
         /** The time to fill an empty bucket. */
         final long fillNanos;
 
+        /** The same, or the longer time to fill a bucket that has begun with a deficit. */
+        final long maxMissingNanos;
+
+        final RateLimitSettings settings;
         final int capacity;
 
         /** The time at which the bucket would be full without further calls, or {@link #SEALED}. */
@@ -90,7 +104,10 @@ final class SmoothLimit implements Limit {
             capacity = settings.value();
             permitNanos = settings.permitNanos();
             fillNanos = permitNanos * settings.value();
-            full = new AtomicLong(time(now + fillNanos - (long) (permits * permitNanos)));
+            this.settings = settings;
+            long missing = fillNanos - (long) Math.max(-RateLimitNumbers.LONGEST_NANOS, permits * permitNanos);
+            maxMissingNanos = Math.max(fillNanos, missing);
+            full = new AtomicLong(time(now + missing));
         }
 
         /**

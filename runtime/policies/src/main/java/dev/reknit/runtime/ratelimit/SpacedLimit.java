@@ -67,6 +67,11 @@ final class SpacedLimit implements Limit {
     }
 
     @Override
+    public void settle(long difference, Clock clock) {
+        limit.settle(difference, clock);
+    }
+
+    @Override
     public boolean isIdle(long nowNanos) {
         return (!hasAdmitted || nowNanos - last >= spacingNanos) && limit.isIdle(nowNanos);
     }

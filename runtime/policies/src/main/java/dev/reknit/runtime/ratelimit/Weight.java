@@ -1,6 +1,7 @@
 package dev.reknit.runtime.ratelimit;
 
 import dev.reknit.RateLimit;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Guarded;
 import java.lang.reflect.Array;
 import java.util.Collection;
@@ -25,7 +26,9 @@ record Weight(int permits, int parameter) {
     static Weight of(RateLimit limit, Guarded method) {
         Class<?>[] types = method.method().getParameterTypes();
         int parameter = limit.permitsParameter();
-        if (parameter >= 0 && (parameter >= types.length || !isWeighable(types[parameter]))) {
+        // The key of a guard may have any type, so each call is checked instead.
+        boolean isKeyOfGuard = parameter == method.keyParameter() && method.isGuard();
+        if (parameter >= 0 && !isKeyOfGuard && (parameter >= types.length || !isWeighable(types[parameter]))) {
             throw new IllegalArgumentException("RateLimit.permitsParameter = " + parameter + " on " + method.site()
                     + "; allowed: " + RateLimitNumbers.WEIGHTS);
         }
@@ -56,6 +59,10 @@ record Weight(int permits, int parameter) {
             return elements.size();
         } else if (argument instanceof Map<?, ?> entries) {
             return entries.size();
+        }
+        if (argument != null && !argument.getClass().isArray()) {
+            throw new RefusedCallException("RateLimit.permitsParameter takes the permits from the key, which is a "
+                    + argument.getClass().getName() + "; pass a number, an array, a collection or a map");
         }
         return argument == null ? 0 : Array.getLength(argument);
     }

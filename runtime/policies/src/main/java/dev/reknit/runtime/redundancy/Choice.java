@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.metrics.MemberMeters;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,11 @@ final class Choice {
     private final int index;
     private final AtomicBoolean held;
     private final AtomicBoolean judged = new AtomicBoolean();
+
+    private long stamp;
+
+    /** Written after the stamp. */
+    private volatile boolean isUncounted;
 
     /**
      * Creates a choice.
@@ -74,5 +80,36 @@ final class Choice {
      */
     boolean markJudged() {
         return !judged.getAndSet(true);
+    }
+
+    /** Records that the member is called, with the {@linkplain MemberMeters stamp} of that call. */
+    void began(long callStamp) {
+        stamp = callStamp;
+        isUncounted = true;
+    }
+
+    /** Returns whether the member was called, and this is the first report of the outcome. */
+    private synchronized boolean claimCount() {
+        boolean isFirst = isUncounted;
+        isUncounted = false;
+        return isFirst;
+    }
+
+    /** Counts the call in the meters, once. */
+    void count(FieldPlan plan, boolean hasSucceeded) {
+        if (claimCount()) {
+            if (hasSucceeded) {
+                record().countSuccess(plan, stamp);
+            } else {
+                record().countCall(plan, MemberMeters.Outcome.FAILED, stamp);
+            }
+        }
+    }
+
+    /** Counts the call as abandoned, unless it has been counted. */
+    void countAbandoned(FieldPlan plan) {
+        if (claimCount()) {
+            record().countCall(plan, MemberMeters.Outcome.ABANDONED, stamp);
+        }
     }
 }

@@ -355,6 +355,7 @@ final class ConcurrentCall extends LazyStage {
 
     /** Handles an instance that has exceeded its time limit. */
     private void hung(Attempt attempt, long limitNanos) throws Throwable {
+        attempt.choice.count(plan, /* hasSucceeded= */ false);
         boolean wasRunning = attempt.cancel();
         if (!wasRunning) {
             return;
@@ -537,6 +538,7 @@ final class ConcurrentCall extends LazyStage {
                 return false;
             }
             cancelled = true;
+            choice.countAbandoned(plan);
             CompletionStage<?> outcome = stage;
             if (outcome != null) {
                 cancelStage(outcome);

@@ -118,13 +118,14 @@ final class Failover {
      * Continues a <i>direct call</i>, which the proxy has made without this object, and returns the member that was
      * called.
      */
-    Choice resume(Slot slot, int ownTurn) {
+    Choice resume(Slot slot, int ownTurn, long stamp) {
         // Refresh the roster, because a direct call checks only its own member against the source.
         roster = Objects.requireNonNullElse(group.readRoster(), slot.roster());
         turn = ownTurn;
         // This object is created after the attempt, so the time left now does not show what was left at the start.
         hadTime = true;
         Choice first = new Choice(slot.roster(), slot.index(), /* held= */ slot.counted());
+        first.began(stamp);
         tried.add(first);
         return first;
     }
@@ -189,6 +190,7 @@ final class Failover {
 
     @Nullable
     Object invoke(Choice choice) throws Throwable {
+        choice.began(choice.record().beginCall(plan));
         Run begun = run;
         PooledMethod path = target.pooled();
         Invoker invoker =
@@ -375,6 +377,9 @@ final class Failover {
     @Nullable
     FailedAttempt assess(Choice choice, @Nullable Object value, @Nullable Throwable thrown) throws Throwable {
         Verdict verdict = target.classification().verdict(owner(), value, thrown);
+        if (thrown != null || !verdict.isAnswer()) {
+            choice.count(plan, verdict.isAnswer());
+        }
         if (thrown != null) {
             return new FailedAttempt(Fault.THREW, thrown, verdict, null);
         }
@@ -386,6 +391,7 @@ final class Failover {
                     target.classification());
         }
         ResultRejectedException wrong = wrong(choice, value);
+        choice.count(plan, /* hasSucceeded= */ wrong == null);
         return wrong == null ? null : new FailedAttempt(Fault.WRONG, wrong, Verdict.TRANSIENT, null);
     }
 
@@ -506,6 +512,7 @@ final class Failover {
     /** Records that the caller no longer waits for an attempt. Thread-safe. */
     void abandoned(Choice choice) {
         if (!blameIfOverdue(choice)) {
+            choice.countAbandoned(plan);
             recordUndecided(choice);
         }
     }
@@ -517,6 +524,7 @@ final class Failover {
     boolean blameIfOverdue(Choice choice) {
         boolean overdue = isOverdue();
         if (overdue && choice.markJudged()) {
+            choice.count(plan, /* hasSucceeded= */ false);
             Prober.within(environment, () -> health().overdue(choice.roster(), choice.record()));
             requestEarlyRefresh();
         }

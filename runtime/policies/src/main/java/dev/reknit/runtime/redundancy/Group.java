@@ -157,7 +157,8 @@ final class Group implements InvocationHandler {
     }
 
     /** Records the success of a direct call. */
-    void succeeded(Slot slot) {
+    void succeeded(Slot slot, long stamp) {
+        slot.record().countSuccess(slot.plan(), stamp);
         if (slot.counted()) {
             slot.record().release();
         }
@@ -178,10 +179,10 @@ final class Group implements InvocationHandler {
     }
 
     /** Takes over a direct call that has failed. */
-    PoolCall resume(Slot slot, Method method, @Nullable Object[] arguments) {
+    PoolCall resume(Slot slot, long stamp, Method method, @Nullable Object[] arguments) {
         Failover failover = new Failover(this, slot.plan(), slot.plan().target(method), arguments);
         // A direct call does not keep its turn. The latest turn is its own, unless another call has begun meanwhile.
-        return new PoolCall(failover, failover.resume(slot, turns.get() - 1));
+        return new PoolCall(failover, failover.resume(slot, turns.get() - 1, stamp));
     }
 
     // ---- The state that calls share

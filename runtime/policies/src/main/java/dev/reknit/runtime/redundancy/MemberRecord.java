@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.metrics.AvailabilityHistory;
+import dev.reknit.runtime.metrics.MemberMeters;
 import dev.reknit.runtime.threads.AttemptThreads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -74,6 +75,9 @@ final class MemberRecord {
 
     private @Nullable ProbeState probeState;
 
+    /** Null until a call is counted. */
+    private volatile @Nullable MemberMeters meters;
+
     /** The history of the instance's failures and recoveries. */
     final AvailabilityHistory availability;
 
@@ -91,6 +95,36 @@ final class MemberRecord {
         this.instance = instance;
         this.id = id;
         this.discovered = discovered;
+    }
+
+    /** Returns the {@linkplain MemberMeters stamp} of a call that begins now. */
+    long beginCall(FieldPlan plan) {
+        MemberMeters known = plan.environment().metrics().countsSuccesses() ? meters(plan) : null;
+        return known == null ? MemberMeters.UNTIMED : known.begin();
+    }
+
+    /** Counts a call in the meters. */
+    void countCall(FieldPlan plan, MemberMeters.Outcome outcome, long stamp) {
+        MemberMeters known = meters(plan);
+        if (known != null) {
+            known.ended(outcome, stamp);
+        }
+    }
+
+    /** Counts a success, if successes are counted. */
+    void countSuccess(FieldPlan plan, long stamp) {
+        if (plan.environment().metrics().countsSuccesses()) {
+            countCall(plan, MemberMeters.Outcome.SUCCEEDED, stamp);
+        }
+    }
+
+    private @Nullable MemberMeters meters(FieldPlan plan) {
+        PoolAvailability.Line registered = meters == null ? line : null;
+        if (registered != null) {
+            meters = registered.memberMeters(
+                    plan.site().owner().getName() + "." + plan.site().member(), name());
+        }
+        return meters;
     }
 
     Object instance() {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.metrics.AvailabilityHistory;
+import dev.reknit.runtime.metrics.MemberMeters;
 import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.metrics.Outages;
 import java.lang.ref.ReferenceQueue;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@linkplain AvailabilityHistory availability histories} of a redundant field and of its instances, summed by name
@@ -39,6 +41,17 @@ final class PoolAvailability {
             this.availability = availability;
         }
 
+        /** Returns the meters that all members with this name share, and creates them if necessary. */
+        MemberMeters memberMeters(String pool, String member) {
+            synchronized (PoolAvailability.this) {
+                if (subject.calls == null) {
+                    subject.calls =
+                            new MemberMeters(environment.metrics(), pool, member, environment.clock()::nanoTime);
+                }
+                return subject.calls;
+            }
+        }
+
         /**
          * Publishes the meters to which this history contributes. Must not be called under a lock, because exporters
          * are notified.
@@ -59,6 +72,9 @@ final class PoolAvailability {
         private final MeterSet meters;
         private final Set<Line> lines = new HashSet<>();
         private AvailabilityHistory.Tally ended = AvailabilityHistory.Tally.NONE;
+
+        /** Null for a whole pool, and until a call of the member is counted. */
+        private @Nullable MemberMeters calls;
 
         Subject(String name) {
             meters = new MeterSet(environment.metrics(), name);

@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
  *     if (slot == null) {
  *         return (Long) call(3, new Object[] {key});
  *     }
+ *     long stamp = reknit$begin(slot);
  *     long result;
  *     try {
  *         result = ((Store) reknit$instance(slot)).get(key);    // object results go to reknit$check
  *     } catch (Throwable failure) {
- *         return (Long) failed(slot, failure, 3, new Object[] {key});
+ *         return (Long) failed(slot, stamp, failure, 3, new Object[] {key});
  *     }
- *     succeeded(slot);
+ *     succeeded(slot, stamp);
  *     return result;
  * }
  * }</pre>
@@ -68,6 +69,11 @@ public abstract class PoolProxy {
         return ((Slot) slot).instance();
     }
 
+    /** Returns the stamp by which the meters time the direct call of a slot. */
+    protected final long reknit$begin(Object slot) {
+        return ((Slot) slot).record().beginCall(((Slot) slot).plan());
+    }
+
     /** Returns what maintains the pool's {@link AttemptMark}s; null while no method in this process sets such marks. */
     private static @Nullable FirstAttempts firstAttempts(Object slot) {
         return AttemptMark.isUsed() ? ((Slot) slot).plan().firstAttempts() : null;
@@ -90,18 +96,19 @@ public abstract class PoolProxy {
     }
 
     /** Records that the direct call of a slot has succeeded. */
-    protected final void succeeded(Object slot) {
+    protected final void succeeded(Object slot, long stamp) {
         FirstAttempts attempts = firstAttempts(slot);
         if (attempts != null) {
             attempts.leave();
         }
-        group.succeeded((Slot) slot);
+        group.succeeded((Slot) slot, stamp);
     }
 
     /** Fails over to the other members after the direct call of a slot has failed. */
-    protected final @Nullable Object failed(Object slot, Throwable failure, int method, @Nullable Object[] arguments) {
+    protected final @Nullable Object failed(
+            Object slot, long stamp, Throwable failure, int method, @Nullable Object[] arguments) {
         try {
-            PoolCall call = group.resume((Slot) slot, methods[method], arguments);
+            PoolCall call = group.resume((Slot) slot, stamp, methods[method], arguments);
             return failure instanceof FailedResult failed ? call.returned(failed.result) : call.failed(failure);
         } catch (Throwable thrown) {
             throw rethrowOrWrap(thrown, methods[method]);

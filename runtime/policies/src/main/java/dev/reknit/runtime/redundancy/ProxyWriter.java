@@ -131,16 +131,22 @@ final class ProxyWriter {
             Label slowPath = code.newLabel();
             code.aload(0).invokevirtual(SUPERCLASS, "first", signature(Object.class));
             code.astore(slot).aload(slot).ifnull(slowPath);
+            int stamp = code.allocateLocal(TypeKind.LONG);
+            code.aload(0).aload(slot).invokevirtual(SUPERCLASS, "reknit$begin", signature(long.class, Object.class));
+            code.lstore(stamp);
             Label start = code.newBoundLabel();
             emitDirectCall(slot);
             Label end = code.newBoundLabel();
-            code.aload(0).aload(slot).invokevirtual(SUPERCLASS, "succeeded", signature(void.class, Object.class));
+            code.aload(0)
+                    .aload(slot)
+                    .lload(stamp)
+                    .invokevirtual(SUPERCLASS, "succeeded", signature(void.class, Object.class, long.class));
             code.return_(TypeKind.from(method.getReturnType()));
 
             int failure = code.allocateLocal(TypeKind.REFERENCE);
             code.exceptionCatchAll(start, end, code.newBoundLabel());
-            code.astore(failure).aload(0).aload(slot).aload(failure);
-            emitDelegation("failed", Object.class, Throwable.class, int.class, Object[].class);
+            code.astore(failure).aload(0).aload(slot).lload(stamp).aload(failure);
+            emitDelegation("failed", Object.class, long.class, Throwable.class, int.class, Object[].class);
             code.labelBinding(slowPath);
         }
         code.aload(0);

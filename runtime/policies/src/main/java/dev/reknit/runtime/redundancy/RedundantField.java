@@ -4,13 +4,16 @@ import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.WeavingFormat;
+import dev.reknit.runtime.config.GuardNames;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.time.SystemTime;
+import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +42,38 @@ public final class RedundantField {
     private volatile boolean generated;
     private final AtomicInteger groups = new AtomicInteger();
 
+    private final String fieldName;
+
+    /** The annotations that replace those of the field, {@link Redundant} first; empty for a woven field. */
+    private final List<Annotation> declared;
+
     private RedundantField(MethodHandles.Lookup lookup, String name) {
+        this(lookup, name, new Site(lookup.lookupClass(), name), /* declared= */ List.of());
+    }
+
+    private RedundantField(MethodHandles.Lookup lookup, String fieldName, Site site, List<Annotation> declared) {
         this.lookup = lookup;
-        this.site = new Site(lookup.lookupClass(), name);
+        this.fieldName = fieldName;
+        this.site = site;
+        this.declared = declared;
+    }
+
+    /**
+     * Creates the constant for a pool of an integration, whose field has only the type. The application supplies the
+     * annotations, {@link Redundant} first, and the site for keys, events and meters.
+     *
+     * @throws IllegalArgumentException if a setting is not allowed
+     */
+    public static RedundantField declare(
+            MethodHandles.Lookup lookup, String fieldName, Site site, List<Annotation> annotations) {
+        RedundantField pool = new RedundantField(lookup, fieldName, site, annotations);
+        GuardNames.add(site.owner(), site.member(), List.of("Redundant", "Classify", "Idempotent"));
+        var _ = pool.plan();
+        return pool;
+    }
+
+    private @Nullable Redundant written() {
+        return declared.isEmpty() ? field().getAnnotation(Redundant.class) : (Redundant) declared.getFirst();
     }
 
     /**
@@ -105,7 +137,7 @@ public final class RedundantField {
             synchronized (this) {
                 if (!generated) {
                     factory = ProxyWriter.generate(lookup, field().getType());
-                    Redundant written = field().getAnnotation(Redundant.class);
+                    Redundant written = written();
                     probed = PoolWarnings.hasProbe(field().getType())
                             || (written != null && !written.probe().isEmpty());
                     generated = true;
@@ -152,12 +184,12 @@ public final class RedundantField {
      * previous plan, or else the annotation as written, stays in effect.
      */
     private FieldPlan build(Environment environment, @Nullable FieldPlan previous) {
-        Redundant written = field().getAnnotation(Redundant.class);
+        Redundant written = written();
         if (written == null) {
             throw new IllegalStateException(site + " has no annotation @Redundant at run time; weave the class again");
         }
         int version = GuardedField.configurationVersion();
-        GuardedField configured = new GuardedField(lookup, field(), environment, true);
+        GuardedField configured = new GuardedField(lookup, field(), site, declared, environment, true);
         FieldPlan result = previous;
         try {
             result = FieldPlan.of(lookup, site, field(), configured, written);
@@ -166,7 +198,11 @@ public final class RedundantField {
         } catch (IllegalArgumentException invalid) {
             if (result == null) {
                 result = FieldPlan.of(
-                        lookup, site, field(), new GuardedField(lookup, field(), environment, false), written);
+                        lookup,
+                        site,
+                        field(),
+                        new GuardedField(lookup, field(), site, declared, environment, false),
+                        written);
             }
             result.activate(version);
             configured.reject(invalid);
@@ -181,7 +217,7 @@ public final class RedundantField {
         Field known = field;
         if (known == null) {
             try {
-                known = lookup.lookupClass().getDeclaredField(site.member());
+                known = lookup.lookupClass().getDeclaredField(fieldName);
             } catch (NoSuchFieldException impossible) {
                 throw new IllegalStateException(site + " does not exist", impossible);
             }
@@ -193,7 +229,7 @@ public final class RedundantField {
     /** Returns the class and name of the field, its strategy, and the source of its instances. */
     @Override
     public String toString() {
-        Redundant annotation = field().getAnnotation(Redundant.class);
+        Redundant annotation = written();
         return annotation == null
                 ? site.toString()
                 : site + ", " + annotation.strategy() + " over " + annotation.from();

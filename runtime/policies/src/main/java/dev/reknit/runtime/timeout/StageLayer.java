@@ -5,10 +5,12 @@ import dev.reknit.runtime.FutureInterface;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
+import dev.reknit.runtime.StreamWatch;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,11 @@ final class StageLayer implements Layer {
     @Override
     public Deadline deadline() {
         return deadline;
+    }
+
+    @Override
+    public @Nullable Consumer<StreamWatch> watch() {
+        return policy.gapLimit(run);
     }
 
     @Override

@@ -55,6 +55,7 @@ class SettingsAllocationTest {
             "Fallback/value",
             "Fallback/fallbackMethod",
             "Timeout/executor",
+            "RateLimit/permitsUsed",
             "RateLimit/minSpacing",
             "RateLimit/tenantValues",
             "Bulkhead/tenantValues");

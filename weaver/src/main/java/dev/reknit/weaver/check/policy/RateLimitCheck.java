@@ -4,6 +4,7 @@ import dev.reknit.RateLimit;
 import dev.reknit.RateLimitType;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.ratelimit.RateLimitNumbers;
+import dev.reknit.runtime.scope.TenantValues;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.Problems;
@@ -12,6 +13,8 @@ import dev.reknit.weaver.model.AnnotationValues;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Type;
 
@@ -34,6 +37,10 @@ public final class RateLimitCheck implements Check {
         long parameter = limit.number("permitsParameter");
         violations.addAll(numbers.violations(
                 limit.number("permits"), parameter, limit.flag("shared"), limit.flag("pauseOnRetryAfter")));
+        violations.addAll(numbers.violations(limit.text("permitsUsed")));
+        violations.addAll(numbers.violations(
+                Objects.requireNonNullElse(TenantValues.tryParse(limit.text("tenantValues")), Map.of())));
+        ResultTest.checkAmount(annotationUse, problems, "permitsUsed");
         if (parameter >= 0 && !isWeighable(annotationUse, parameter)) {
             problems.error(
                     annotationUse,

@@ -19,7 +19,11 @@ final class ResultTest {
     private final String attribute;
     private final String name;
 
-    private ResultTest(AnnotationUse at, Problems problems, String attribute) {
+    /** The types that the method may return, the usual one first. */
+    private final List<Type> results;
+
+    private ResultTest(AnnotationUse at, Problems problems, String attribute, List<Type> results) {
+        this.results = results;
         this.at = at;
         this.problems = problems;
         this.attribute = attribute;
@@ -28,7 +32,16 @@ final class ResultTest {
 
     /** Checks the attribute, unless it is empty. */
     static void check(AnnotationUse at, Problems problems, String attribute) {
-        ResultTest test = new ResultTest(at, problems, attribute);
+        check(at, problems, attribute, List.of(Type.BOOLEAN_TYPE));
+    }
+
+    /** Checks an attribute whose method reads an amount from the result, if the attribute is set. */
+    static void checkAmount(AnnotationUse at, Problems problems, String attribute) {
+        check(at, problems, attribute, List.of(Type.LONG_TYPE, Type.INT_TYPE));
+    }
+
+    private static void check(AnnotationUse at, Problems problems, String attribute, List<Type> results) {
+        ResultTest test = new ResultTest(at, problems, attribute, results);
         if (!test.name.isEmpty()) {
             test.check();
         }
@@ -43,7 +56,7 @@ final class ResultTest {
         Hierarchy hierarchy = at.hierarchy();
         List<MethodModel> named =
                 hierarchy.methods(name).stream().map(Hierarchy.Located::method).toList();
-        List<MethodModel> tests = named.stream().filter(ResultTest::isTest).toList();
+        List<MethodModel> tests = named.stream().filter(this::isTest).toList();
         MethodModel chosen = tests.size() == 1 ? tests.get(0) : mostSpecific(tests);
         if (chosen != null) {
             check(chosen);
@@ -74,8 +87,8 @@ final class ResultTest {
         return Signatures.parameters(test).get(0);
     }
 
-    private static boolean isTest(MethodModel method) {
-        return method.parameters().length == 1 && method.result().equals(Type.BOOLEAN_TYPE);
+    private boolean isTest(MethodModel method) {
+        return method.parameters().length == 1 && results.contains(method.result());
     }
 
     private void check(MethodModel test) {
@@ -96,7 +109,7 @@ final class ResultTest {
     }
 
     private String allowed() {
-        return (at.guarded().isStatic() ? "static " : "") + "boolean " + name + "("
+        return (at.guarded().isStatic() ? "static " : "") + results.getFirst().getClassName() + " " + name + "("
                 + StandIn.value(at.guarded(), at.types()).display() + ")";
     }
 

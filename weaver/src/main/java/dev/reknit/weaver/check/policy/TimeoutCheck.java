@@ -4,6 +4,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.timeout.TimeoutNumbers;
 import dev.reknit.weaver.check.AnnotationUse;
 import dev.reknit.weaver.check.Check;
+import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -17,12 +18,25 @@ public final class TimeoutCheck implements Check {
     @Override
     public void check(AnnotationUse annotationUse, Problems problems) {
         AnnotationValues timeout = annotationUse.annotation();
-        TimeoutNumbers numbers =
-                new TimeoutNumbers(timeout.number("value"), ChronoUnit.valueOf(timeout.constant("unit")));
+        TimeoutNumbers numbers = new TimeoutNumbers(
+                timeout.number("value"),
+                timeout.number("betweenElements"),
+                ChronoUnit.valueOf(timeout.constant("unit")));
         for (Violation each : numbers.violations()) {
             problems.error(annotationUse.declaration(), each);
         }
-        Units.check(annotationUse.declaration(), problems, "unit", List.of("value"));
+        Units.check(annotationUse.declaration(), problems, "unit", List.of("value", "betweenElements"));
+        boolean limitsGaps = timeout.number("betweenElements") > 0;
+        if (limitsGaps
+                && annotationUse.guarded().equals(annotationUse.declaration().method())
+                && !DeferredWork.startsLater(annotationUse.guarded(), annotationUse.index())) {
+            problems.error(
+                    annotationUse,
+                    "betweenElements",
+                    timeout.value("betweenElements"),
+                    null,
+                    "cannot see the elements of this result; return a publisher such as Flux, or remove it");
+        }
         boolean blocking = !annotationUse.guarded().isAsynchronous()
                 && !annotationUse.guarded().isSuspend();
         if (timeout.isWritten("executor")
@@ -33,7 +47,7 @@ public final class TimeoutCheck implements Check {
                     timeout.value("executor"),
                     "has no effect unless a blocking method has mode = ABANDON or DETACH; set the mode, or remove it");
         }
-        if (timeout.number("value") == 0) {
+        if (timeout.number("value") == 0 && !limitsGaps) {
             PolicyValues.warnOfUnused(
                     annotationUse.declaration(),
                     problems,

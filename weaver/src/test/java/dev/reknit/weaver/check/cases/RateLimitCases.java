@@ -109,4 +109,29 @@ final class RateLimitCases {
                 "error: @RateLimit.pauseOnRetryAfter = true: is out of range; allowed: false with shared = true, since other processes would not pause")
         void sharedPause() {}
     }
+
+    static class Settled {
+        @RateLimit(permitsUsed = "tokens")
+        String right() {
+            return "";
+        }
+
+        @RateLimit(permitsUsed = "tokens", type = RateLimitType.ROLLING)
+        @Expect("error: @RateLimit.type = ROLLING: is out of range; allowed: FIXED or SMOOTH with permitsUsed,"
+                + " since a call may overdraw a window")
+        String rolling() {
+            return "";
+        }
+
+        @RateLimit(permitsUsed = "tokens")
+        @Expect("error: @RateLimit.permitsUsed = \"tokens\": takes java.lang.String, but the result of otherType()"
+                + " is int; allowed: long tokens(int)")
+        int otherType() {
+            return 0;
+        }
+
+        int tokens(String answer) {
+            return answer.length();
+        }
+    }
 }

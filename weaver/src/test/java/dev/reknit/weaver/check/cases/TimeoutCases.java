@@ -168,4 +168,11 @@ final class TimeoutCases {
                 "warning: @Timeout.executor = java.util.concurrent.ForkJoinPool: has no effect unless a blocking method has mode = ABANDON or DETACH; set the mode, or remove it")
         void onCallersThread() {}
     }
+
+    static class Streams {
+        @Timeout(betweenElements = 100)
+        @Expect("error: @Timeout.betweenElements = 100: cannot see the elements of this result;"
+                + " return a publisher such as Flux, or remove it")
+        void noStream() {}
+    }
 }

@@ -1,0 +1,5 @@
+/** Calls language models through Spring AI, with failover, limits and recording. Start at {@link ResilientChatModel}. */
+@NullMarked
+package dev.reknit.springai;
+
+import org.jspecify.annotations.NullMarked;

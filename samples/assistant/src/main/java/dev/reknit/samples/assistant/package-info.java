@@ -1,0 +1,5 @@
+/** A service that calls language models for several tenants. Start at {@link Assistant}. */
+@NullMarked
+package dev.reknit.samples.assistant;
+
+import org.jspecify.annotations.NullMarked;

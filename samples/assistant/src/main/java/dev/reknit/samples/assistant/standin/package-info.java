@@ -1,0 +1,5 @@
+/** Local servers that speak the protocols of two providers. Start at {@link StandIn}. */
+@NullMarked
+package dev.reknit.samples.assistant.standin;
+
+import org.jspecify.annotations.NullMarked;
