@@ -1,4 +1,4 @@
-/** Calls language models through Spring AI, with failover, limits and recording. Start at {@link ResilientChatModel}. */
+/** Calls language models through Spring AI, with failover, limits and recording. Start reading at {@link ResilientChatModel}. */
 @NullMarked
 package dev.reknit.springai;
 

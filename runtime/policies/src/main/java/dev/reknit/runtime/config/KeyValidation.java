@@ -23,6 +23,12 @@ final class KeyValidation {
                             .getPackageName()
                             .substring(0, KeyValidation.class.getPackageName().lastIndexOf('.') + 1) + "Guard";
 
+    /** The types of Spring AI behind which a model has guards. */
+    private static final Set<String> MODELS = Set.of(
+            "org.springframework.ai.chat.model.ChatModel",
+            "org.springframework.ai.chat.client.ChatClient",
+            "dev.reknit.springai.ResilientChatModel");
+
     private KeyValidation() {}
 
     /**
@@ -47,12 +53,16 @@ final class KeyValidation {
     }
 
     /**
-     * Returns whether a key may name a guard that does not exist yet: the class has guard fields, and no such method.
+     * Returns whether a key may name a guard that does not exist yet: the class has or returns guards, and has no such
+     * method. The key is checked again when the class is used.
      */
     private static boolean mayBeGuard(Key key, Class<?> type) {
         return !key.method().isEmpty()
-                && Stream.of(type.getDeclaredFields())
-                        .anyMatch(each -> each.getType().getName().equals(GUARD))
+                && Stream.<Class<?>>concat(
+                                Stream.of(type.getDeclaredFields()).map(Field::getType),
+                                Stream.of(type.getDeclaredMethods()).map(Method::getReturnType))
+                        .map(Class::getName)
+                        .anyMatch(each -> each.equals(GUARD) || MODELS.contains(each))
                 && Stream.of(type.getDeclaredMethods())
                         .noneMatch(each -> each.getName().equals(key.method()));
     }

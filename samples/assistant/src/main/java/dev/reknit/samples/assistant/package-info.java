@@ -1,4 +1,4 @@
-/** A service that calls language models for several tenants. Start at {@link Assistant}. */
+/** A service that calls language models for several tenants. Start reading at {@link Assistant}. */
 @NullMarked
 package dev.reknit.samples.assistant;
 

@@ -55,7 +55,7 @@ class GuideTest extends Providers {
             chat = ChatClient.create(model);
         }
 
-        @Workflow
+        @Workflow(failOn = {}) // an outage blocks the run, until an operator retries it
         String answer(@Key String ticket, String question) {
             return chat.prompt(question).tools(this).call().content();
         }

@@ -1,4 +1,4 @@
-/** Local servers that speak the protocols of two providers. Start at {@link StandIn}. */
+/** Local servers that speak the protocols of two providers. Start reading at {@link StandIn}. */
 @NullMarked
 package dev.reknit.samples.assistant.standin;
 
