@@ -2,6 +2,7 @@
 @SuppressWarnings("module") // The modules of the qualified export are built later.
 module dev.reknit.store {
     requires transitive dev.reknit.policies;
+    requires jdk.management;
     requires static com.github.luben.zstd_jni;
     requires static com.google.errorprone.annotations;
     requires static org.jspecify;

@@ -41,8 +41,8 @@ final class PlatformClasses {
     @Nullable
     String refusal(@Nullable Module module) {
         if (!seesRuntime) {
-            return "JDK classes cannot see the runtime, because the application has Reknit's packages in a"
-                    + " named module";
+            return "JDK classes cannot see the runtime, which the application's class loader has, from a named module, an"
+                    + " AOT cache or before attaching; guard the code that calls them";
         }
         if (module != null && module.isNamed() && USED_BY_REKNIT.contains(module.getName())) {
             return "module ".concat(module.getName()).concat(" is used by Reknit itself; guard the code that calls it");

@@ -39,6 +39,10 @@ final class WeavingTransformer implements ClassFileTransformer {
     private final AppLoaders appLoaders;
     private final PlatformClasses platform;
 
+    /** A JVM that trains an AOT cache shares no classes. */
+    private final boolean mayTrainCache =
+            !System.getProperty("java.vm.info", "").contains("sharing");
+
     /** Whether the agent was attached to a running JVM. */
     private final boolean attached;
 
@@ -115,6 +119,11 @@ final class WeavingTransformer implements ClassFileTransformer {
         } else if (options.covers(name)) {
             boolean staysUnwoven = tryToLetPass(appLoader, name, raw, appLoaders.parents(loader, domain), domain);
             woven = staysUnwoven ? null : weave(module, loader, name, isLoaded, classFile);
+        }
+        if (woven == null && mayTrainCache && !isLoaded && options.covers(name) && !RawClassFile.isFramework(name)) {
+            // The cache omits a transformed class. It would otherwise verify this class without the agent, and so take
+            // in the unwoven form of the classes that this class uses.
+            woven = classFile.clone();
         }
         if (!raw.mayHaveLoadClass()) {
             return woven;

@@ -2,6 +2,7 @@ package dev.reknit.benchmarks.pending;
 
 import dev.reknit.benchmarks.report.Turns;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
@@ -45,6 +46,17 @@ public final class PendingCalls {
         compare("`Mono`", rounds, List.of(new Monos.Unguarded(), new Monos.Reknit(), new Monos.Resilience4j()));
         compare("`Single`", rounds, List.of(new Singles.Unguarded(), new Singles.Reknit(), new Singles.Resilience4j()));
         compare("`Uni`", rounds, List.of(new Unis.Unguarded(), new Unis.Reknit(), new Unis.Resilience4j()));
+        compare(
+                "a pool's stage, beside a lone retry",
+                rounds,
+                List.of(new Pools.Unguarded(), new Pools.Reknit(), new Pools.Resilience4j()));
+        for (int size : List.of(10, 10_000)) {
+            List<Supplier<String>> contenders =
+                    List.of(new Fluxes.Unguarded(size), new Fluxes.Reknit(size), new Fluxes.Resilience4j(size));
+            String title = String.format(Locale.ROOT, "`Flux` of %,d elements", size);
+            System.out.println(
+                    new Turns(rounds, 10 * CALLS_PER_ROUND / size, ANSWER).compare(title, contenders) + " |");
+        }
         System.exit(0); // SmallRye's threads would keep the process alive.
     }
 

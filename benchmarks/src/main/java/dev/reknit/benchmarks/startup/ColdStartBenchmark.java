@@ -28,6 +28,8 @@ public final class ColdStartBenchmark {
     private static final String CACHED = "first call, fails once, AOT cache";
     private static final String STORE = "opening a store, and one durable change";
 
+    private static final String CACHED_STORE = STORE + ", AOT cache";
+
     private ColdStartBenchmark() {}
 
     /**
@@ -77,7 +79,10 @@ public final class ColdStartBenchmark {
         return List.of(
                 Case.of(CACHED, "Reknit", REKNIT, "Reknit", "1"),
                 Case.of(CACHED, "Resilience4j", RESILIENCE4J, "Resilience4j", "1"),
-                Case.of(CACHED, "Failsafe", "/failsafe-", "Failsafe", "1"));
+                Case.of(CACHED, "Failsafe", "/failsafe-", "Failsafe", "1"),
+                Case.of(CACHED_STORE, "Reknit", REKNIT, "Reknit store", "0"),
+                Case.of(CACHED_STORE, "H2", "/h2-", "H2", "0"),
+                Case.of(CACHED_STORE, "SQLite", "sqlite-jdbc", "SQLite", "0"));
     }
 
     private static List<Case> withoutCache() {
@@ -98,7 +103,7 @@ public final class ColdStartBenchmark {
 
     /** Creates the AOT cache of a case in a training run, and returns the options that use it. */
     private static List<String> train(Case measured, Path directory) throws IOException, InterruptedException {
-        Path files = Files.createDirectory(directory.resolveSibling(measured.by()));
+        Path files = Files.createTempDirectory(directory, measured.by());
         List<String> jars = new ArrayList<>();
         for (String each : classPath(measured)) {
             // The cache holds only classes from jars.
@@ -106,7 +111,15 @@ public final class ColdStartBenchmark {
         }
         String classPath = String.join(File.pathSeparator, jars);
         Path cache = files.resolve("first-use.aot");
-        run(measured, List.of("-XX:AOTCacheOutput=" + cache, "-Xlog:aot=error", "-cp", classPath), directory);
+        run(
+                measured,
+                List.of(
+                        "-XX:AOTCacheOutput=" + cache,
+                        "-Xlog:aot=error",
+                        "-Dreknit/trainingRun=real",
+                        "-cp",
+                        classPath),
+                directory);
         // With this mode, a process fails if it cannot use the cache.
         return List.of("-XX:AOTMode=on", "-XX:AOTCache=" + cache, "-cp", classPath);
     }

@@ -7,6 +7,8 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 
 /**
  * Registers the beans that affect how calls behave, also where auto-configuration is off, as in test slices.
@@ -16,6 +18,10 @@ final class ReknitInitializer implements ApplicationContextInitializer<Configura
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         BootVersion.check(SpringBootVersion.getVersion());
+        if (SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME) != null) {
+            // The JVM ends before it serves a request, so a training run needs no data.
+            System.getProperties().putIfAbsent("reknit/trainingRun", "temporary");
+        }
         if (context.getBeanFactory() instanceof BeanDefinitionRegistry beans
                 && !beans.containsBeanDefinition(ReknitApplication.BEAN)
                 && !AotDetector.useGeneratedArtifacts()) {

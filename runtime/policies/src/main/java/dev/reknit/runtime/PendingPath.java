@@ -31,6 +31,9 @@ final class PendingPath {
     /** Whether a ticket is a permit of a bulkhead. */
     final boolean holdsPermit;
 
+    /** Whether the only policy is a pool, which needs no ticket. */
+    final boolean isOfPool;
+
     /** See {@link Plan#callsAgain()}. */
     final boolean callsAgain;
 
@@ -69,6 +72,7 @@ final class PendingPath {
             withFrame += each.frameId() == 0 ? 0 : 1;
         }
         isOpen = bySlot != null && hasUsualOrder;
+        isOfPool = method.isPooled();
         holdsPermit = permits != null;
         running = permits == null ? () -> 0 : permits;
         timeoutSlot = timeout;
@@ -180,8 +184,18 @@ final class PendingPath {
         }
     }
 
-    /** Leaves the admissions after a success. Returns false, and changes nothing, if a policy needs its layer. */
-    boolean leave(long[] tickets, @Nullable Object self, @Nullable Object[] arguments, CompletableFuture<?> attempt) {
+    /**
+     * Leaves the admissions after a success. Returns false, and changes nothing, if a policy needs its layer.
+     *
+     * @param rest the rest of a stream, which keeps a permit; null for none
+     */
+    boolean leave(
+            long[] tickets,
+            @Nullable Object self,
+            @Nullable Object[] arguments,
+            CompletableFuture<?> attempt,
+            AdmittedAttempt[] admitted,
+            @Nullable CompletableFuture<?> rest) {
         Object key = key(arguments);
         for (int slot = transfers.length - 1; slot >= 0; slot--) {
             TicketTransfer each = transfers[slot];
@@ -189,9 +203,14 @@ final class PendingPath {
                 each.onSuccess().accept(self, key, running);
             }
             long ticket = PolicyChain.ownTicket(tickets[slot]);
-            if (each.limit() == Limit.NONE
-                    && ticket != Admission.QUIET
-                    && !admissions[slot].leave(ticket, self, key, attempt)) {
+            if (each.limit() != Limit.NONE || ticket == Admission.QUIET) {
+                continue;
+            }
+            // The frame of a permit is the innermost.
+            boolean isLeft = rest != null && each.keeper() != null
+                    ? each.keeper().keep(ticket, admitted[admitted.length - 1], rest)
+                    : admissions[slot].leave(ticket, self, key, attempt);
+            if (!isLeft) {
                 return false;
             }
         }

@@ -5,6 +5,7 @@ import dev.reknit.Idempotent;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import java.lang.annotation.Annotation;
@@ -71,6 +72,9 @@ public final class PooledMethod implements Guarded {
     public interface Call extends MethodGuard.Call {
         /** Returns the layer that decides on the attempts. */
         Layer around(Run run);
+
+        /** Ends a first attempt whose result is complete and good. Returns false for any other, which needs the layer. */
+        boolean tryComplete(@Nullable Object result);
 
         /** Returns the members, whose own fields must not be closed as discarded results. */
         List<Object> members();
@@ -345,6 +349,11 @@ public final class PooledMethod implements Guarded {
         @Override
         public Admission admission() {
             return Admission.ASK_LAYER;
+        }
+
+        @Override
+        public TicketTransfer transfer() {
+            return TicketTransfer.PLAIN;
         }
 
         @Override

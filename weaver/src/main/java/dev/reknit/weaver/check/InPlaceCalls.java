@@ -152,6 +152,12 @@ public final class InPlaceCalls {
         return isDeclarable(call, index) && index.runsInPlace(declaration(call)) ? Kind.RUNS : Kind.UNKNOWN;
     }
 
+    /** Returns whether the list says that a call runs its function in place. None of these changes that function's result. */
+    public static boolean isListedAsRunning(Use call, ClassIndex index) {
+        return BY_NAME.getOrDefault(call.name(), List.of()).stream()
+                .anyMatch(each -> each.kind == Kind.RUNS && covers(each, call, index));
+    }
+
     /** Returns whether a call is known to return a sequential stream. */
     public static boolean beginsSequentialStream(Use call, ClassIndex index) {
         return BY_NAME.getOrDefault(call.name(), List.of()).stream()

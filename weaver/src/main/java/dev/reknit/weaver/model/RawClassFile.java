@@ -579,6 +579,16 @@ public final class RawClassFile {
         return isPlatform(at) || (beginsWithAny(at, FRAMEWORKS) && !matches(at, SAMPLES));
     }
 
+    /** Whether a class, by its internal name, is in a package of a framework. */
+    public static boolean isFramework(String name) {
+        for (String each : FRAMEWORKS) {
+            if (name.startsWith(each)) {
+                return !name.startsWith(SAMPLES);
+            }
+        }
+        return false;
+    }
+
     /** Whether a class, by its internal name, is in a package of the platform. */
     public static boolean isPlatform(String name) {
         for (String each : PLATFORM) {

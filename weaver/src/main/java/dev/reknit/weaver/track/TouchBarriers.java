@@ -39,7 +39,7 @@ record TouchBarriers(MethodVisitor code, int log) {
         }
         // Report each argument that is passed to other code, together with the receiver or class that gets it.
         for (int i = 0; i < arguments.length; i++) {
-            if (barriers[i + 1] == Barrier.PASSING) {
+            if (barriers[i + 1] == Barrier.PASSING || barriers[i + 1] == Barrier.RUNNING) {
                 if (opcode == Opcodes.INVOKESTATIC || name.equals("<init>")) {
                     code.visitLdcInsn(Type.getObjectType(owner));
                 } else {
@@ -47,7 +47,7 @@ record TouchBarriers(MethodVisitor code, int log) {
                 }
                 code.visitVarInsn(Opcodes.ALOAD, locals[i]);
                 code.visitInsn(Opcodes.SWAP); // The runtime takes the argument first, and then the callee.
-                call("passing", OBJECT + OBJECT, "V");
+                call(barriers[i + 1] == Barrier.PASSING ? "passing" : "running", OBJECT + OBJECT, "V");
             }
         }
         // Load the arguments again, and apply the remaining barrier of each while it is on top of the stack.

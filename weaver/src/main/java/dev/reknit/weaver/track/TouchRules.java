@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.InPlaceCalls;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -88,6 +89,8 @@ final class TouchRules {
          * this at run time.
          */
         PASSING,
+        /** Like {@link #PASSING}, but the callee is known to do nothing with a function except run it in place. */
+        RUNNING,
         /** The argument is passed to code without barriers. */
         ESCAPING,
         /** The argument is a function to which the JDK passes the elements of a container or stream. */
@@ -167,6 +170,9 @@ final class TouchRules {
             barriers[0] = Barrier.CALLING;
         } else if (!escapes.callsOwnNest(opcode, owner, name, descriptor)) {
             chooseForApplication(owner, name, descriptor, barriers);
+            if (InPlaceCalls.isListedAsRunning(new Use(/* isField= */ false, owner, name, descriptor), index)) {
+                Arrays.setAll(barriers, i -> barriers[i] == Barrier.PASSING ? Barrier.RUNNING : barriers[i]);
+            }
         }
         barriers[0] = receiverBarrier(opcode, owner, name, barriers[0]);
         for (int i = 0; i < arguments.length; i++) {

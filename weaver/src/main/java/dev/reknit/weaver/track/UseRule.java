@@ -105,7 +105,7 @@ record UseRule(Announcement announcement, List<Operand> operands) {
     private static Operand of(Barrier touch, boolean writesLater) {
         return switch (touch) {
             case WRITING -> writesLater ? Operand.LENT : Operand.PASSED;
-            case PASSING, ESCAPING -> Operand.PASSED;
+            case PASSING, RUNNING, ESCAPING -> Operand.PASSED;
             case CALLBACK, CALLING -> Operand.LENT;
             case SUPPLYING -> Operand.SUPPLIER;
             default -> Operand.NONE;

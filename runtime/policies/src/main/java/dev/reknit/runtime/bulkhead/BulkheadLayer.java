@@ -6,6 +6,7 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
+import dev.reknit.runtime.internal.TicketTransfer;
 import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.time.Clock;
@@ -238,10 +239,10 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         }
         CompletableFuture<?> rest = run.rest(run.value());
         if (rest == null) {
-            releaseWhenEnded(ending.work(), release);
+            releaseWhenEnded(policy, ending.work(), release);
         } else {
             // The caller is still receiving a stream, so the grace period has not begun.
-            var _ = rest.whenComplete((_, also) -> releaseWhenEnded(ending.work(), release));
+            var _ = rest.whenComplete((_, also) -> releaseWhenEnded(policy, ending.work(), release));
         }
         return true;
     }
@@ -260,7 +261,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         }
         CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
         ending.work().add(finished);
-        releaseWhenEnded(ending.work(), release);
+        releaseWhenEnded(policy, ending.work(), release);
         return () -> finished.complete(null);
     }
 
@@ -276,8 +277,27 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         }
     }
 
+    /** Implements {@link TicketTransfer.Keeper} for a stream that has no layers. */
+    static boolean keepUntil(
+            CompletableFuture<?> rest, BulkheadPolicy policy, Permits permits, long ticket, AdmittedAttempt attempt) {
+        if (!permits.answered(ticket)) {
+            return false;
+        }
+        Runnable release = new OwnPermitRelease(
+                permits,
+                ticket,
+                /* failed= */ false,
+                policy.meters(),
+                policy.environment().clock(),
+                /* sinceNanos= */ 0,
+                /* timedFor= */ 0,
+                /* afterRelease= */ () -> {});
+        var _ = rest.whenComplete((_, _) -> releaseWhenEnded(policy, attempt.work(), release));
+        return true;
+    }
+
     /** Releases the permit when the work has ended, or at the latest when the grace period is over. */
-    private void releaseWhenEnded(UnfinishedWork work, Runnable release) {
+    private static void releaseWhenEnded(BulkheadPolicy policy, UnfinishedWork work, Runnable release) {
         // Only an attempt's own permit lingers; the enclosing attempt accounts for a nested one.
         if (release instanceof OwnPermitRelease own) {
             own.beginLingering();
@@ -290,7 +310,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         boolean needsTimer = grace != 0 && grace != Long.MAX_VALUE;
         work.whenEnded(
                 release,
-                expiry -> needsTimer ? run.environment().scheduler().schedule(grace, expiry)::cancel : () -> {});
+                expiry -> needsTimer ? policy.environment().scheduler().schedule(grace, expiry)::cancel : () -> {});
         if (grace == 0) {
             work.end();
         }

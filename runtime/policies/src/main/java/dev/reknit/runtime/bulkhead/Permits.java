@@ -222,6 +222,18 @@ public final class Permits implements BulkheadState {
         return true;
     }
 
+    /** Like {@link #leave}, but keeps the permit. */
+    boolean answered(long ticket) {
+        AdaptiveLimit adaptiveLimit = adaptingToTimeouts();
+        if (adaptiveLimit != null) {
+            if (Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            adaptiveLimit.answered(ticket);
+        }
+        return true;
+    }
+
     /** Reports the end of an attempt to the adaptive limit, and {@linkplain #give gives} its permit back. */
     void release(long ticket, boolean failed) {
         AdaptiveLimit adaptiveLimit = adaptive;

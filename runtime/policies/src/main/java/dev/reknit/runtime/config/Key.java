@@ -68,6 +68,7 @@ public record Key(String type, String method, String parameters, String policy, 
             "reknit/rollbackScope",
             "reknit/telemetry",
             "reknit/threads/max",
+            "reknit/trainingRun",
             "reknit/verify");
 
     /**

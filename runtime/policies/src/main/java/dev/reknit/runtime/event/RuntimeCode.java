@@ -144,7 +144,7 @@ public enum RuntimeCode implements Condition {
     BACKGROUND_TASK_FAILED("runtime", ERROR, "background task failed, retrying", "failure", ""),
     MBEAN_REGISTRATION_FAILED("runtime", WARN, "MBean not registered", "name failure", ""),
     MBEAN_REMOVAL_FAILED("runtime", WARN, "MBean not unregistered", "name failure", ""),
-    AGENT_START_FAILED("agent", ERROR, "agent not started, classes are not woven", "failure", ""),
+    AGENT_START_FAILED("agent", ERROR, "agent not started", "failure", ""),
     AGENT_OPTION_INVALID("agent", WARN, "invalid agent option ignored", "reason", ""),
     AGENT_RULES_INVALID("agent", ERROR, "invalid rule file ignored", "reason", ""),
     AGENT_RULES_NOT_UTF8("agent", WARN, "rule file is not UTF-8", "reason", ""),

@@ -93,7 +93,8 @@ final class PoolCall implements PooledMethod.Call, Layer {
     }
 
     /** Credits and releases the member if the first result is complete and good, and returns whether it is. */
-    private boolean tryComplete(@Nullable Object result) {
+    @Override
+    public boolean tryComplete(@Nullable Object result) {
         Choice choice = Objects.requireNonNull(current);
         if (path.asynchronous() && !Gate.succeededAlready(result)) {
             return false;

@@ -140,6 +140,13 @@ public final class TouchLog {
         }
     }
 
+    /** Like {@link #passing}, for a callee that only runs a function on this thread. A woven one logs its own writes. */
+    public static void running(@Nullable Object argument, @Nullable Object callee, @Nullable UndoLog log) {
+        if (log != null && argument != null && !(argument.getClass().isHidden() && hasBarriers(argument))) {
+            passing(argument, callee, log);
+        }
+    }
+
     /** Whether the code of a class, or of an object's class, has these barriers. */
     public static boolean hasBarriers(Object callee) {
         return HAS_BARRIERS.get(callee instanceof Class<?> type ? type : callee.getClass());

@@ -507,7 +507,15 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private @Nullable StoreRedirection redirection() {
         StoreRedirection own = redirection;
-        return own != null || environment != Environment.system() ? own : defaultRedirection;
+        if (own != null || environment != Environment.system()) {
+            return own;
+        }
+        // A training run shares no classes. Only such a JVM is asked, since that loads the management classes.
+        if (defaultRedirection == null
+                && !System.getProperty("java.vm.info", "").contains("sharing")) {
+            defaultRedirection = TrainingRun.redirection(environment);
+        }
+        return defaultRedirection;
     }
 
     /**

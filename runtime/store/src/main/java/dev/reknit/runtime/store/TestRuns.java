@@ -1,6 +1,7 @@
 package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.TestSettings;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.FileOperations;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,10 +31,12 @@ public final class TestRuns {
     /** Begins the redirection, which outlasts the tests, as do their static fields and threads. */
     public static void begin() {
         TestSettings.beginTests();
-        Stores.redirectByDefault(new StoreRedirection(
-                TestSettings::isOfRunningTest,
-                (_, _) -> true,
-                name -> FOLDERS.computeIfAbsent(name, _ -> createFolder())));
+        Stores.redirectByDefault(temporaryStores(TestSettings::isOfRunningTest));
+    }
+
+    static StoreRedirection temporaryStores(Predicate<Setting> isOfTest) {
+        return new StoreRedirection(
+                isOfTest, (_, _) -> true, name -> FOLDERS.computeIfAbsent(name, _ -> createFolder()));
     }
 
     private static Path createFolder() {

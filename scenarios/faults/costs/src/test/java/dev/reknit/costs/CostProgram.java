@@ -7,6 +7,7 @@ enum CostProgram {
     GAME("Game", Growth.STATE, 900),
     ID_KEYS("IdKeys", Growth.STATE, 900),
     MONITORS("Monitors", Growth.STATE, 900),
+    TIMER("Timed", Growth.STATE, 900),
     QUARTZ("Jobs", Growth.WORK, 300),
     ORDER_BOOK("Exchange", Growth.WORK, 300),
     JSOUP("Page", Growth.WORK, 200),

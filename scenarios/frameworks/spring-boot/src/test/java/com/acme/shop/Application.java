@@ -26,10 +26,16 @@ final class Application implements AutoCloseable {
 
     /** Starts the shop in a working folder, and waits until it serves requests. */
     Application(Way way, Path folder, String database) throws IOException {
+        this(way, folder, database, way.jar(), List.of());
+    }
+
+    /** Starts another jar of the shop, with further options of the JVM. */
+    Application(Way way, Path folder, String database, String jar, List<String> options) throws IOException {
         ProcessBuilder builder = ChildJvm.java()
                 .shortLived(false)
                 .options(way.options())
-                .command(List.of("-jar", way.jar(), "--spring.datasource.url=" + database))
+                .options(options)
+                .command(List.of("-jar", jar, "--spring.datasource.url=" + database))
                 .directory(folder.toFile())
                 .redirectOutput(folder.resolve("out.txt").toFile())
                 .redirectError(folder.resolve("errors.txt").toFile());

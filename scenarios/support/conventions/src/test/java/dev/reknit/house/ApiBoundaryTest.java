@@ -38,6 +38,7 @@ class ApiBoundaryTest {
                         .filter(each -> each.path().startsWith("samples/"))
                         .flatMap(each -> ApiBoundary.usedBySource(each.text()))
                         .filter(each -> !each.equals("dev/reknit/launcher/ChildJvm")) // used by their tests
+                        .filter(each -> !each.equals("dev/reknit/workflow/internal/store/Hooks")) // to kill at a record
                         .distinct())
                 .contains("dev/reknit/Retry")
                 .allMatch(ApiBoundary::isDocumented);

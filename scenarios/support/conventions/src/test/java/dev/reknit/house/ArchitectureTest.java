@@ -156,6 +156,7 @@ class ArchitectureTest {
                         "javax.management..",
                         "jdk.jfr..",
                         "jdk.management",
+                        "com.sun.management",
                         "org.slf4j..",
                         "com.github.luben.zstd..",
                         "com.github.benmanes.caffeine.."))

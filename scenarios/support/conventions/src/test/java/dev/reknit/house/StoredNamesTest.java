@@ -34,6 +34,7 @@ class StoredNamesTest {
             "runtime.internal.SetupException",
             "spring.NotWovenException",
             "spring.internal.http.GuardedFeignClient$WriteAbandoned",
+            "springai.ModelException",
             "workflow.internal.values.Values$Loss");
 
     /** Throwables that no workflow records, neither as the exception of a step, nor as a cause, nor suppressed. */

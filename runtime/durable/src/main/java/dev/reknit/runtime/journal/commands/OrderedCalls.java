@@ -339,7 +339,7 @@ public final class OrderedCalls {
         journal.replayNext(dummy, /* parts= */ List.of());
         Outcome outcome;
         try {
-            outcome = new Outcome(method.handle().invokeExact(self, arguments), null);
+            outcome = new Outcome(method.invoker().invoke(self, arguments), null);
         } catch (VirtualMachineError ofThisProcess) {
             boolean _ = journal.takeReplaying(); // Clears the flag, in case the gate was not reached.
             throw new ReplayException(0, method.toString(), "it throws " + ofThisProcess, ofThisProcess);

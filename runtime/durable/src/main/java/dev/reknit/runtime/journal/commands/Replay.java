@@ -278,7 +278,7 @@ public final class Replay implements RecordReader {
         Throwable thrown = null;
         boolean keptTransients = TransientLog.keep(!restoresTransients);
         try {
-            Object _ = method.handle().invokeExact(self, values);
+            Object _ = method.invoker().invoke(self, values);
         } catch (Throwable failure) {
             thrown = failure;
         } finally {
