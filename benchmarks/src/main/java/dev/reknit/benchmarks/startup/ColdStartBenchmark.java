@@ -111,6 +111,7 @@ public final class ColdStartBenchmark {
         }
         String classPath = String.join(File.pathSeparator, jars);
         Path cache = files.resolve("first-use.aot");
+        run(measured, List.of("-cp", classPath), directory); // Leaves a store for the training run to recover.
         run(
                 measured,
                 List.of(

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ai.chat.messages.Message;
@@ -187,16 +188,18 @@ final class GuardedModels {
 
     private static long estimate(Prompt request) {
         PoolOptions options = PoolOptions.of(request);
-        long characters = 0;
+        AtomicLong characters = new AtomicLong();
+        Consumer<String> count = text -> characters.setPlain(characters.getPlain() + text.length());
         for (Message each : request.getInstructions()) {
-            characters += RecordedCall.texts(each).mapToLong(String::length).sum();
+            RecordedCall.forEachText(each, count);
         }
         for (ToolCallback each : options.tools()) {
             ToolDefinition tool = each.getToolDefinition();
-            characters += tool.description().length() + tool.inputSchema().length();
+            count.accept(tool.description());
+            count.accept(tool.inputSchema());
         }
         int maxTokens = Objects.requireNonNullElse(options.getMaxTokens(), USUAL_ANSWER_TOKENS);
-        return characters / CHARACTERS_PER_TOKEN + Math.min(maxTokens, USUAL_ANSWER_TOKENS);
+        return characters.getPlain() / CHARACTERS_PER_TOKEN + Math.min(maxTokens, USUAL_ANSWER_TOKENS);
     }
 
     /** Spring AI reports an unknown usage as 0. */

@@ -8,8 +8,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.ai.chat.messages.AssistantMessage;
 import org.springframework.ai.chat.messages.Message;
 import org.springframework.ai.chat.messages.ToolResponseMessage;
@@ -54,7 +55,7 @@ final class RecordedCall {
         }
         for (Message each : request.getInstructions()) {
             add(digest, each.getMessageType().getValue());
-            texts(each).forEach(text -> add(digest, text));
+            forEachText(each, text -> add(digest, text));
             if (each instanceof MediaContent content) {
                 // The name of a medium is random by default.
                 content.getMedia().forEach(medium -> add(digest, medium.getData()));
@@ -73,15 +74,21 @@ final class RecordedCall {
         digest.update(bytes);
     }
 
-    /** Returns the text of a message, and that of its tool calls or tool results. */
-    static Stream<String> texts(Message message) {
-        Stream<String> ofTools = switch (message) {
+    /** Passes on the text of a message, and that of its tool calls or tool results. */
+    static void forEachText(Message message, Consumer<String> action) {
+        action.accept(Objects.requireNonNullElse(message.getText(), ""));
+        switch (message) {
             case AssistantMessage answer ->
-                answer.getToolCalls().stream().flatMap(each -> Stream.of(each.id(), each.name(), each.arguments()));
+                answer.getToolCalls().forEach(each -> forEach(action, each.id(), each.name(), each.arguments()));
             case ToolResponseMessage results ->
-                results.getResponses().stream().flatMap(each -> Stream.of(each.id(), each.name(), each.responseData()));
-            default -> Stream.empty();
-        };
-        return Stream.concat(Stream.of(message.getText()), ofTools).map(each -> Objects.requireNonNullElse(each, ""));
+                results.getResponses().forEach(each -> forEach(action, each.id(), each.name(), each.responseData()));
+            default -> {}
+        }
+    }
+
+    private static void forEach(Consumer<String> action, @Nullable String... texts) {
+        for (String each : texts) {
+            action.accept(Objects.requireNonNullElse(each, ""));
+        }
     }
 }
