@@ -2,6 +2,7 @@ package dev.reknit.testkit;
 
 import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.internal.MissingWeaving;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -72,7 +72,7 @@ final class Unwoven extends Throwable {
             annotated |= annotationLookup.isGuarded();
         }
         return annotated
-                && Arrays.stream(type.getDeclaredFields())
+                && ClassFields.declaredBy(type).stream()
                         .noneMatch(each -> each.getName().startsWith(BY_ASPECTJ.get(0)));
     }
 

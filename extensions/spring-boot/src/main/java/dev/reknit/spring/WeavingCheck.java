@@ -7,6 +7,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.AnnotationLookup;
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.spring.ReknitProperties.Check;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
@@ -136,7 +137,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
                     && !ApplicationClasses.isByAspectJ(type)
                     && (isUnwovenDurable(type)
                             || Stream.of(type.getDeclaredMethods()).anyMatch(WeavingCheck::needsWeaving)
-                            || Stream.of(type.getDeclaredFields())
+                            || ClassFields.declaredBy(type).stream()
                                     .anyMatch(each -> each.isAnnotationPresent(Redundant.class)));
         } catch (LinkageError cannotBeLookedAt) {
             return false;

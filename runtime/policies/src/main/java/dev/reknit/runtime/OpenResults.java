@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.NoMajorityException;
 import dev.reknit.ResultRejectedException;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.internal.ClassFields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -136,12 +137,9 @@ final class OpenResults {
             return true;
         }
         try {
-            for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
-                OpenPackages.share(type);
-                for (Field each : type.getDeclaredFields()) {
-                    if (!type.isHidden() && hasValue(each, self, result)) {
-                        return true;
-                    }
+            for (Field each : ClassFields.of(owner).beforeEachClass(OpenPackages::share)) {
+                if (!each.getDeclaringClass().isHidden() && hasValue(each, self, result)) {
+                    return true;
                 }
             }
             return false;

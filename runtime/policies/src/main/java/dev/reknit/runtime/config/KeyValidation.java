@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.Redundant;
+import dev.reknit.runtime.internal.ClassFields;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -59,7 +60,7 @@ final class KeyValidation {
     private static boolean mayBeGuard(Key key, Class<?> type) {
         return !key.method().isEmpty()
                 && Stream.<Class<?>>concat(
-                                Stream.of(type.getDeclaredFields()).map(Field::getType),
+                                ClassFields.declaredBy(type).stream().map(Field::getType),
                                 Stream.of(type.getDeclaredMethods()).map(Method::getReturnType))
                         .map(Class::getName)
                         .anyMatch(each -> each.equals(GUARD) || MODELS.contains(each))
@@ -92,7 +93,7 @@ final class KeyValidation {
 
     private static boolean namesPool(Key key, Class<?> type) {
         if (key.mayNamePool()) {
-            for (Field each : type.getDeclaredFields()) {
+            for (Field each : ClassFields.declaredBy(type)) {
                 if (each.getName().equals(key.method()) && each.isAnnotationPresent(Redundant.class)) {
                     return true;
                 }

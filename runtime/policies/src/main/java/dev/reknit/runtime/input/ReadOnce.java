@@ -2,6 +2,9 @@ package dev.reknit.runtime.input;
 
 import dev.reknit.runtime.client.HttpTypes;
 import dev.reknit.runtime.client.RequestBodies;
+import dev.reknit.runtime.internal.ClassFields;
+import dev.reknit.runtime.internal.Holders;
+import dev.reknit.runtime.internal.ObjectWalk;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.Reader;
@@ -15,17 +18,12 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.nio.Buffer;
 import java.nio.channels.ReadableByteChannel;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +115,7 @@ public final class ReadOnce {
         protected List<Field> computeValue(Class<?> type) {
             List<Field> found = new ArrayList<>(type.getSuperclass() == null ? List.of() : get(type.getSuperclass()));
             try {
-                for (Field each : type.getDeclaredFields()) {
+                for (Field each : ClassFields.declaredBy(type)) {
                     if (!Modifier.isStatic(each.getModifiers())
                             && (type.isRecord()
                                     ? !each.getType().isPrimitive() && each.getType() != String.class
@@ -183,9 +181,9 @@ public final class ReadOnce {
         }
         Search search = new Search();
         search.accept(argument);
-        while (!search.isFound && !search.pending.isEmpty()) {
+        while (!search.isFound && search.next() instanceof Object next) {
             try {
-                search.open(search.pending.remove());
+                search.open(next);
             } catch (RuntimeException unreadable) {
                 // A view of a detached collection, for example. The attempt cannot have read its elements either.
             }
@@ -216,35 +214,38 @@ public final class ReadOnce {
      * Opens only the JDK's containers, since another collection may load its elements from a database. Of any other
      * object it reads the {@link Fields}. Allocates nothing for a value that has no parts to examine.
      */
-    private static final class Search implements Consumer<@Nullable Object> {
-        private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
-        private final Queue<Object> pending = new ArrayDeque<>(2);
+    private static final class Search extends ObjectWalk {
         private boolean isFound;
 
         /** The latest class without parts. Most elements of a collection have the same one. */
         private @Nullable Class<?> skipped;
 
+        Search() {
+            super(/* expectedSize= */ 2);
+        }
+
         @Override
-        public void accept(@Nullable Object value) {
-            if (value == null || value.getClass() == skipped) {
-                return;
+        protected boolean admits(Object value) {
+            if (value.getClass() == skipped) {
+                return false;
             } else if (isReadOnce(value)) {
                 isFound = true;
+                return false;
             } else if (!hasParts(value)) {
                 skipped = value.getClass();
-            } else if (seen.add(value)) {
-                pending.add(value);
+                return false;
             }
+            return true;
         }
 
         private static boolean hasParts(Object value) {
             Class<?> type = value.getClass();
-            if (value instanceof Object[] || HttpTypes.INSTANCE.get(type)) {
+            if (value instanceof Object[] || Holders.includes(type) || HttpTypes.INSTANCE.get(type)) {
                 return true;
             }
             return type.getClassLoader() != null
                     ? !Fields.OF.get(type).isEmpty()
-                    : value instanceof Collection<?> || value instanceof Map<?, ?> || value instanceof Optional<?>;
+                    : value instanceof Collection<?> || value instanceof Map<?, ?>;
         }
 
         void open(Object value) {
@@ -253,10 +254,8 @@ public final class ReadOnce {
             Object content = isHttp ? RequestBodies.content(value) : null;
             if (content != null) {
                 accept(content);
-            } else if (value instanceof Object[] array) {
-                Arrays.asList(array).forEach(this);
-            } else if (value instanceof Optional<?> optional) {
-                optional.ifPresent(this);
+            } else if (value instanceof Object[] || Holders.includes(value.getClass())) {
+                acceptContents(value);
             } else if (value.getClass().getClassLoader() != null) {
                 Fields.OF.forEach(value, this);
             } else if (value instanceof Map<?, ?> map) {

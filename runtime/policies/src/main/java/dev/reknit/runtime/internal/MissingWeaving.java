@@ -69,7 +69,7 @@ public final class MissingWeaving {
 
     /** Returns whether a class declares a method or field whose name has a prefix. */
     public static boolean hasMember(Class<?> type, String prefix) {
-        return Stream.concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredFields()))
+        return Stream.concat(Stream.of(type.getDeclaredMethods()), ClassFields.declaredBy(type).stream())
                 .anyMatch(each -> each.getName().startsWith(prefix));
     }
 

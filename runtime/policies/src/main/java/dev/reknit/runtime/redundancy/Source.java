@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassFields;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
@@ -79,12 +80,7 @@ final class Source {
                 return each;
             }
         }
-        for (Field each : type.getDeclaredFields()) {
-            if (each.getName().equals(name)) {
-                return each;
-            }
-        }
-        return null;
+        return ClassFields.declaredBy(type).named(name);
     }
 
     private static Read reader(MethodHandles.Lookup lookup, Member member, String place) {

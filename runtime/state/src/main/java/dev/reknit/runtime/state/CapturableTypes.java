@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.Libraries;
 import dev.reknit.runtime.state.codecs.TypeRules;
@@ -9,7 +10,6 @@ import java.io.ObjectStreamField;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,8 +142,7 @@ public final class CapturableTypes {
     public static @Nullable ObjectStreamField persistentField(Class<?> type, String name) {
         // The lookup initializes the class, so it is done only if the class has such a list.
         boolean hasList = Serializable.class.isAssignableFrom(type)
-                && Stream.of(type.getDeclaredFields())
-                        .anyMatch(each -> each.getName().equals("serialPersistentFields"));
+                && ClassFields.declaredBy(type).has("serialPersistentFields");
         return hasList ? ObjectStreamClass.lookup(type).getField(name) : null;
     }
 }

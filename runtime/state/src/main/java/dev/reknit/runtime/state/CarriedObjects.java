@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.ObjectWalk;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FollowedFields;
@@ -34,16 +35,11 @@ public final class CarriedObjects {
     /** Returns the mutable values in the fields of an exception, its causes and those that it has suppressed. */
     public static List<Object> roots(Throwable failure) {
         List<Object> roots = new ArrayList<>(0);
-        Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>(2));
-        Deque<Throwable> pending = new ArrayDeque<>(2);
-        for (Throwable each = failure; each != null; each = pending.poll()) {
-            if (!seen.add(each)) {
-                continue;
-            }
-            Collections.addAll(pending, each.getSuppressed());
-            if (each.getCause() != null) {
-                pending.add(each.getCause());
-            }
+        ObjectWalk failures = new ObjectWalk(/* expectedSize= */ 2);
+        failures.accept(failure);
+        while (failures.next() instanceof Throwable each) {
+            failures.acceptContents(each.getSuppressed());
+            failures.accept(each.getCause());
             for (Field field : Wrappers.FIELDS.get(each.getClass())) {
                 try {
                     Object value = FollowedFields.mayLeadToPart(field) ? field.get(each) : null;

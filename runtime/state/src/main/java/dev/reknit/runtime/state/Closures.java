@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import java.lang.reflect.Field;
@@ -53,7 +54,7 @@ public final class Closures {
         if (SourceProbe.IN_NATIVE_IMAGE && type.isHidden()) {
             return true; // An image does not show the fields of a lambda.
         }
-        for (Field each : type.getDeclaredFields()) {
+        for (Field each : ClassFields.declaredBy(type)) {
             if (!Modifier.isStatic(each.getModifiers()) && FollowedFields.mayLeadToPart(each)) {
                 return true;
             }

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.ClassFields;
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
@@ -36,7 +38,8 @@ public final class CopyRules {
             if (Tracked.class.isAssignableFrom(type) && Libraries.isWovenLibrary(type)) {
                 hasWovenLibraries = true; // Deserialization runs no constructor.
             }
-            return !TrackedCollection.class.isAssignableFrom(type) && !isTracked(type) && !isShared(type);
+            return Holders.includes(type)
+                    || (!TrackedCollection.class.isAssignableFrom(type) && !isTracked(type) && !isShared(type));
         }
     };
 
@@ -105,14 +108,12 @@ public final class CopyRules {
                 || !visited.add(type)) {
             return false;
         }
-        for (Class<?> each = type; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                FieldRole role = Libraries.role(field, type);
-                if (role.isOnlyRolledBack()
-                        ? !Modifier.isFinal(field.getModifiers()) || FollowedFields.mayLeadToPart(field)
-                        : role.isRolledBack() && leadsToTransient(field.getType(), visited)) {
-                    return true;
-                }
+        for (Field field : TypeRules.fieldsOutsideJdk(type)) {
+            FieldRole role = Libraries.role(field, type);
+            if (role.isOnlyRolledBack()
+                    ? !Modifier.isFinal(field.getModifiers()) || FollowedFields.mayLeadToPart(field)
+                    : role.isRolledBack() && leadsToTransient(field.getType(), visited)) {
+                return true;
             }
         }
         return false;
@@ -186,7 +187,7 @@ public final class CopyRules {
                 if (TypeRules.isJdk(each)) {
                     return CapturableTypes.holdsNothing(each.getName());
                 }
-                for (Field field : each.getDeclaredFields()) {
+                for (Field field : ClassFields.declaredBy(each)) {
                     if (FollowedFields.isStateOf(type, field) && !isValue(field, visited)) {
                         return false;
                     }

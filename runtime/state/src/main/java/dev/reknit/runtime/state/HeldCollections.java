@@ -52,10 +52,10 @@ public final class HeldCollections {
         } else if (PartOwners.newest(object) != null) {
             found.add(object);
         } else if (isJdkView(object)) {
-            sourcesOf(object).forEach(wrappers::add);
+            sourcesOf(object).forEach(wrappers);
         } else if (Libraries.hasLibraryState(object.getClass())) {
             for (Field each : Wrappers.FIELDS.get(object.getClass())) {
-                wrappers.add(Libraries.valueOf(each, object));
+                wrappers.accept(Libraries.valueOf(each, object));
             }
         } else {
             return !TypeRules.isJdk(object.getClass()); // The views of tracked collections have barriers.

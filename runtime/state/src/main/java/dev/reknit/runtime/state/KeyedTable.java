@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.codecs.TrackedFields;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
@@ -18,7 +19,7 @@ public abstract class KeyedTable {
                 return false;
             }
             try {
-                for (Field each : type.getDeclaredFields()) {
+                for (Field each : ClassFields.declaredBy(type)) {
                     if (DeclaredField.role(each).isLeftToApplication()
                             && !TrackedFields.of(type).logs(each, /* hasUnwovenSubclass= */ false)) {
                         return true;

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ClassFields;
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.ImageTypes;
@@ -24,7 +26,6 @@ import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -102,7 +103,9 @@ public final class RetainedParts {
             if (Marked.class.isAssignableFrom(type)) {
                 return WOVEN;
             }
-            return type.isArray() || TypeRules.isJdk(type) || Proxy.isProxyClass(type) ? OF_JDK : UNWOVEN;
+            return type.isArray() || TypeRules.isJdk(type) || Holders.includes(type) || Proxy.isProxyClass(type)
+                    ? OF_JDK
+                    : UNWOVEN;
         }
     }
 
@@ -111,13 +114,11 @@ public final class RetainedParts {
         static References of(Class<?> type) {
             References found = new References(Kind.of(type), new ArrayList<>(), new ArrayList<>());
             try {
-                for (Class<?> each = type; each != null && isSearched(each); each = each.getSuperclass()) {
-                    for (Field field : each.getDeclaredFields()) {
-                        if (FollowedFields.mayLeadToPart(field)
-                                && !field.getName().startsWith("reknit$")
-                                && field.trySetAccessible()) {
-                            (Modifier.isStatic(field.getModifiers()) ? found.ofClass : found.ofInstances).add(field);
-                        }
+                for (Field field : ClassFields.of(type, References::isSearched)) {
+                    if (FollowedFields.mayLeadToPart(field)
+                            && !field.getName().startsWith("reknit$")
+                            && field.trySetAccessible()) {
+                        (Modifier.isStatic(field.getModifiers()) ? found.ofClass : found.ofInstances).add(field);
                     }
                 }
             } catch (LinkageError missing) {
@@ -207,8 +208,8 @@ public final class RetainedParts {
             queueElements(object, map.values());
         } else if (object instanceof AtomicReference<?> reference) {
             queue(reference.get());
-        } else if (object instanceof Optional<?> optional) {
-            queue(optional.orElse(null));
+        } else if (Holders.includes(object.getClass())) {
+            queue(Holders.valueOf(object));
         } else if (Proxy.isProxyClass(object.getClass())) {
             queue(Proxy.getInvocationHandler(object));
         } else {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.codecs.Codec;
 import dev.reknit.runtime.state.codecs.FollowedFields;
 import dev.reknit.runtime.state.codecs.Libraries;
@@ -192,11 +193,9 @@ final class StateSearch {
     }
 
     private static void forEachField(Object object, Consumer<@Nullable Object> to) {
-        for (Class<?> each = object.getClass(); each != null; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
-                    to.accept(Libraries.valueOf(field, object));
-                }
+        for (Field field : ClassFields.of(object.getClass())) {
+            if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
+                to.accept(Libraries.valueOf(field, object));
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.OwnsState;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.copy.CaptureLayouts;
 import dev.reknit.runtime.state.threads.ThreadWrites;
 import java.lang.reflect.Array;
@@ -135,14 +136,11 @@ public final class TransientLog {
         }
 
         private static Field find(Class<?> owner, String name) throws NoSuchFieldException {
-            for (Class<?> each = owner; each != null; each = each.getSuperclass()) {
-                for (Field field : each.getDeclaredFields()) {
-                    if (field.getName().equals(name)) {
-                        OpenPackages.share(each);
-                        field.setAccessible(true);
-                        return field;
-                    }
-                }
+            Field field = ClassFields.of(owner).named(name);
+            if (field != null) {
+                OpenPackages.share(field.getDeclaringClass());
+                field.setAccessible(true);
+                return field;
             }
             throw new NoSuchFieldException(name);
         }

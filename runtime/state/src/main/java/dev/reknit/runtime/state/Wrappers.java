@@ -1,21 +1,12 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.internal.Holders;
+import dev.reknit.runtime.internal.ObjectWalk;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,15 +15,14 @@ import org.jspecify.annotations.Nullable;
  * containers, because no woven code notices when an object is taken out of those. The fields of an object of any other
  * class are read only if that object is the argument itself, since a service may lead to the whole application.
  */
-final class Wrappers {
+final class Wrappers extends ObjectWalk {
     /** The maximum number of objects examined per argument, nearest first. */
     private static final int MAX_OBJECTS = 1 << 12;
 
     static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            return Stream.<Class<?>>iterate(type, each -> !TypeRules.isJdk(each), Class::getSuperclass)
-                    .flatMap(each -> Arrays.stream(each.getDeclaredFields()))
+            return TypeRules.fieldsOutsideJdk(type).stream()
                     .filter(each -> !Modifier.isStatic(each.getModifiers())
                             && !each.getType().isPrimitive()
                             && each.trySetAccessible())
@@ -40,9 +30,9 @@ final class Wrappers {
         }
     };
 
-    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
-    private final Deque<Object> pending = new ArrayDeque<>(4);
-    private int budget;
+    Wrappers() {
+        super(/* expectedSize= */ 4);
+    }
 
     /** Returns whether an object is untracked, or is a lambda (a hidden class), which may have captured one. */
     static boolean mayHoldUntracked(@Nullable Object object) {
@@ -60,9 +50,9 @@ final class Wrappers {
     }
 
     void offer(Object argument, int limit, Predicate<Object> accepts) {
-        budget = limit;
-        add(argument);
-        for (Object next = pending.poll(); next != null; next = pending.poll()) {
+        limit(limit);
+        accept(argument);
+        for (Object next = next(); next != null; next = next()) {
             if (!(CopyRules.isCopied(next) && accepts.test(next))) {
                 try {
                     unwrap(next, next == argument);
@@ -76,41 +66,17 @@ final class Wrappers {
 
     private void unwrap(Object wrapper, boolean isArgument) throws IllegalAccessException {
         Class<?> type = wrapper.getClass();
-        if (wrapper instanceof Object[] all) {
-            addAll(Arrays.asList(all));
-        } else if (TypeRules.isJdk(type)) {
-            unwrapContainer(wrapper);
+        if (wrapper instanceof Object[] || TypeRules.isJdk(type) || Holders.includes(type)) {
+            acceptContents(wrapper);
         } else if (isArgument || type.isRecord() || type.isHidden()) {
             for (Field each : FIELDS.get(type)) {
-                add(each.get(wrapper));
+                accept(each.get(wrapper));
             }
         }
     }
 
-    private void unwrapContainer(Object wrapper) {
-        if (wrapper instanceof Optional<?> optional) {
-            add(optional.orElse(null));
-        } else if (wrapper instanceof Map.Entry<?, ?> entry) {
-            add(entry.getKey());
-            add(entry.getValue());
-        } else if (wrapper instanceof Map<?, ?> map) {
-            addAll(map.values());
-            addAll(map.keySet());
-        } else if (wrapper instanceof Collection<?> all) {
-            addAll(all);
-        }
-    }
-
-    private void addAll(Collection<?> all) {
-        for (Iterator<?> each = all.iterator(); budget > 0 && each.hasNext(); ) {
-            add(each.next());
-        }
-    }
-
-    /** Has the running search examine an object too. */
-    void add(@Nullable Object object) {
-        if (budget-- > 0 && object != null && mayHoldUntracked(object) && seen.add(object)) {
-            pending.add(object);
-        }
+    @Override
+    protected boolean admits(Object object) {
+        return mayHoldUntracked(object);
     }
 }

@@ -68,6 +68,22 @@ class TidyTest {
     }
 
     @Test
+    void fieldsOfAClass_areListedByClassFields() {
+        assertThat(JAVA)
+                .filteredOn(each -> each.path().matches("(runtime|extensions|testkit)/(.+/)?src/main/.*"))
+                .filteredOn(each -> each.text().contains("getDeclaredFields"))
+                .extracting(Source::name)
+                .containsExactlyInAnyOrder(
+                        "ClassFields.java",
+                        "DeepCopy.java", // the independent oracle of verification
+                        "FieldsUndo.java", // reads an entry of the undo log backwards
+                        "ReadStreams.java", // in a module that sees no internal package
+                        "NativeImage.java", // only counts
+                        "ObjectCheck.java", // only links
+                        "HttpGuardHints.java"); // only links
+    }
+
+    @Test
     void files_stayWithinTheLineLimit() {
         assertThat(JAVA)
                 .filteredOn(each -> each.lines().size() > MOST_LINES)

@@ -2,6 +2,7 @@ package dev.reknit.cluster.internal.raft;
 
 import dev.reknit.cluster.ClusterCode;
 import dev.reknit.runtime.event.Notice;
+import dev.reknit.runtime.internal.ClassFields;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
@@ -134,7 +135,7 @@ public final class RatisCheck {
     }
 
     private static String constant(Class<?> type, String name) throws ReflectiveOperationException {
-        Field field = Stream.concat(Stream.of(type.getDeclaredFields()), Stream.of(type.getFields()))
+        Field field = Stream.concat(ClassFields.declaredBy(type).stream(), Stream.of(type.getFields()))
                 .filter(each -> each.getName().equals(name))
                 .findFirst()
                 .orElseThrow(NoSuchFieldException::new);

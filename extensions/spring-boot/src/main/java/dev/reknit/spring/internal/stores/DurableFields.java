@@ -1,6 +1,7 @@
 package dev.reknit.spring.internal.stores;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.spring.internal.settings.ApplicationClasses;
@@ -63,8 +64,8 @@ record DurableFields(ConfigurableListableBeanFactory beans) {
     private static Collection<?> elements(Object value) {
         if (Host.isComponent(value)) {
             return List.of(value); // A lazy proxy of a collection must stay unresolved.
-        } else if (value instanceof Optional<?> optional) {
-            return optional.stream().toList();
+        } else if (Holders.includes(value.getClass())) {
+            return Stream.ofNullable(Holders.valueOf(value)).toList();
         } else if (value instanceof Map<?, ?> map) {
             return map.values();
         }

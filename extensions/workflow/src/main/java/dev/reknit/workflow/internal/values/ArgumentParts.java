@@ -8,6 +8,8 @@ import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.internal.ClassFields;
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.codecs.JdkCodecs;
@@ -29,7 +31,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -169,8 +170,8 @@ final class ArgumentParts {
                     null,
                     () -> new @Nullable Object[] {entry.getKey(), entry.getValue()},
                     all -> entry.setValue(all[1]));
-        } else if (object instanceof Optional<?> optional) {
-            reach(optional.orElse(null), Fingerprint.mix(part.label, 0), part.isCaptured);
+        } else if (Holders.includes(type)) {
+            reach(Holders.valueOf(object), Fingerprint.mix(part.label, 0), part.isCaptured);
         } else if (object instanceof StringWriter writer) {
             reach(writer.getBuffer(), Fingerprint.mix(part.label, 0), part.isCaptured);
         } else if (type == ByteArrayInputStream.class) {
@@ -228,7 +229,7 @@ final class ArgumentParts {
 
     private static void addFields(Object receiver, boolean isServed, Map<Object, Boolean> services) {
         for (Class<?> level : FieldsSerializer.levels(receiver instanceof Class<?> type ? type : receiver.getClass())) {
-            for (Field each : level.getDeclaredFields()) {
+            for (Field each : ClassFields.declaredBy(level)) {
                 boolean isStatic = Modifier.isStatic(each.getModifiers());
                 if ((isStatic || level.isInstance(receiver)) && each.trySetAccessible()) {
                     boolean predatesBody = (isStatic || isServed) && Modifier.isFinal(each.getModifiers());

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal.values;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
+import dev.reknit.runtime.internal.ClassFields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -95,8 +95,7 @@ public final class FailureParts {
         while (!JdkFields.isPlatform(jdkSuperclass) && jdkSuperclass.getSuperclass() != null) {
             jdkSuperclass = jdkSuperclass.getSuperclass();
         }
-        boolean inheritsNoState = Stream.<Class<?>>iterate(jdkSuperclass, Objects::nonNull, Class::getSuperclass)
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        boolean inheritsNoState = ClassFields.of(jdkSuperclass).stream()
                 .allMatch(each -> (each.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0);
         boolean isOutsideJdk = jdkSuperclass != type;
         boolean isRecord = jdkSuperclass == Record.class; // Reflection cannot set the fields of a record.

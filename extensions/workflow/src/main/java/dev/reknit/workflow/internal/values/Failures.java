@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal.values;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.workflow.internal.SerializedFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,13 +56,11 @@ public final class Failures {
     /** Returns the accessible instance fields of a class and its superclasses that match a filter. */
     static List<Field> fields(Class<?> type, Predicate<Field> filter) {
         List<Field> fields = new ArrayList<>();
-        for (Class<?> each = type; each != null && !each.getName().startsWith("java."); each = each.getSuperclass()) {
-            OpenPackages.share(each);
-            for (Field field : each.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers()) && filter.test(field) && field.trySetAccessible()) {
+        for (Field field : ClassFields.of(type, each -> !each.getName().startsWith("java."))
+                .beforeEachClass(OpenPackages::share)) {
+            if (!Modifier.isStatic(field.getModifiers()) && filter.test(field) && field.trySetAccessible()) {
 
-                    fields.add(field);
-                }
+                fields.add(field);
             }
         }
         return fields;

@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal.values;
 
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.codecs.TypeRules;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +30,6 @@ import java.util.concurrent.atomic.DoubleAccumulator;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
-import java.util.stream.Stream;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +66,7 @@ final class HiddenState {
         }
         // A class without a rule of its own counts as a value if none of its fields can be assigned.
         return hasOwnRule(type)
-                || Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-                        .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                || ClassFields.of(type).stream()
                         .anyMatch(each -> (each.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0);
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.write.ObjectTable;
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.state.ChangedKey;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.CopyRules;
@@ -17,7 +18,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.Set;
 import java.util.TreeSet;
@@ -83,8 +83,7 @@ final class GivenParts implements LongConsumer, ChangedObjects {
                     case Object[] array -> addElements(Arrays.asList(array));
                     case List<?> list when isKnown(list) -> addElements(list);
                     case Set<?> set when isKnown(set) -> set.forEach(this::add);
-                    case Optional<?> optional -> add(optional.orElse(null));
-                    case Object other -> add(other);
+                    case Object other -> add(Holders.includes(other.getClass()) ? Holders.valueOf(other) : other);
                 }
             }
         } finally {

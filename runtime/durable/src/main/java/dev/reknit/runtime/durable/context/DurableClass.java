@@ -8,6 +8,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.internal.NativeImage;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.internal.StoreChoice;
@@ -140,8 +141,7 @@ public record DurableClass(
     }
 
     private static boolean hasMarker(Class<?> type, String name) {
-        return Stream.of(type.getDeclaredFields())
-                .anyMatch(each -> each.getName().equals(name));
+        return ClassFields.declaredBy(type).has(name);
     }
 
     private static long saturatedNanos(Duration unit, long count) {

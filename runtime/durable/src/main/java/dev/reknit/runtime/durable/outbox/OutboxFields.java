@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.outbox;
 import dev.reknit.runtime.durable.Delivered;
 import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.durable.context.DurableClass;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.journal.records.JournaledMethods;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -52,20 +53,18 @@ public final class OutboxFields {
 
     private static Map<String, MethodHandle> find(MethodHandles.Lookup lookup) {
         Map<String, MethodHandle> found = new LinkedHashMap<>();
-        for (Class<?> each = lookup.lookupClass(); each != null; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (field.getType() != Outbox.class) {
-                    continue;
-                }
-                if (!Modifier.isFinal(field.getModifiers()) || Modifier.isStatic(field.getModifiers())) {
-                    throw new IllegalStateException(
-                            field + " is an outbox; allowed: a final field that the constructor sets, so that it"
-                                    + " has a handler after recovery");
-                }
-                if (found.put(field.getName(), DurableClass.getter(field, lookup)) != null) {
-                    throw new IllegalStateException(field
-                            + " is an outbox, and a subclass has one of that name; give one of them another name");
-                }
+        for (Field field : ClassFields.of(lookup.lookupClass())) {
+            if (field.getType() != Outbox.class) {
+                continue;
+            }
+            if (!Modifier.isFinal(field.getModifiers()) || Modifier.isStatic(field.getModifiers())) {
+                throw new IllegalStateException(
+                        field + " is an outbox; allowed: a final field that the constructor sets, so that it"
+                                + " has a handler after recovery");
+            }
+            if (found.put(field.getName(), DurableClass.getter(field, lookup)) != null) {
+                throw new IllegalStateException(
+                        field + " is an outbox, and a subclass has one of that name; give one of them another name");
             }
         }
         return found;

@@ -4,6 +4,7 @@ import dev.reknit.FormerNames;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.context.KeyConstructors;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
@@ -51,8 +52,7 @@ public final class StandInFactories {
     private static boolean mayUseInjectedFields(Class<?> type) {
         // A non-final field may be injected if it is not saved, or has any annotation other than @FormerNames.
         return !type.isAnnotationPresent(Replicated.class)
-                && Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-                        .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                && ClassFields.of(type).stream()
                         .filter(each ->
                                 !each.isSynthetic() && (each.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0)
                         .anyMatch(each -> !DeclaredField.role(each).isSaved()

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable.registry;
 
 import dev.reknit.runtime.GeneratedClasses;
-import java.util.Arrays;
+import dev.reknit.runtime.internal.ClassFields;
 
 /**
  * The kinds of subclass that a durable class can have. When the durable class's constructor runs for an instance of a
@@ -43,8 +43,7 @@ public enum SubclassKind {
 
     private static boolean hasGate(Class<?> type) {
         try {
-            return Arrays.stream(type.getDeclaredFields())
-                    .anyMatch(each -> each.getName().equals(GATE));
+            return ClassFields.declaredBy(type).has(GATE);
         } catch (LinkageError missing) {
             return false; // The class refers to a missing class, as generated ones may.
         }

@@ -13,14 +13,12 @@ import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.StateTypes;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.encoding.write.TrialEncoding;
+import dev.reknit.runtime.internal.ObjectWalk;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.lang.reflect.Field;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -219,37 +217,30 @@ final class ConstructedState {
     }
 
     private static Set<Object> keptParts(Object self) {
-        Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> toVisit = new ArrayDeque<>();
-        for (Object next = self; next != null; next = toVisit.poll()) {
-            if (!isPartOf(next, self) || !kept.add(next)) {
-                continue;
-            }
+        ObjectWalk walk = ObjectWalk.from(self, each -> isPartOf(each, self));
+        while (walk.next() instanceof Object next) {
             if (Serializers.of(next) instanceof Views view) {
-                toVisit.add(view.shown(next));
+                walk.accept(view.shown(next));
             } else if (ResultKinds.isImmutableHolder(next)) {
-                ResultKinds.contents(next, toVisit::add);
+                ResultKinds.contents(next, walk);
             } else {
-                UnsavedFields.of(next.getClass()).forEachInFinalField(next, toVisit::add);
+                UnsavedFields.of(next.getClass()).forEachInFinalField(next, walk::accept);
             }
         }
-        return kept;
+        return walk.seen();
     }
 
     /** Returns an object and all parts that are reachable from it. */
     private static Set<Object> allParts(Object root) {
-        Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
         TrialEncoding encoding = new TrialEncoding(ObjectTable.lookingOn());
-        Deque<Object> toVisit = new ArrayDeque<>();
-        for (Object next = root; next != null; next = toVisit.poll()) {
-            if (isPartOf(next, root) && parts.add(next)) {
-                // Encoding an object lists its references. But until the root has become durable, a lock or bean in one
-                // of its final fields can end that encoding early, so those fields are also read directly.
-                encoding.forEachHeld(next, toVisit::add);
-                UnsavedFields.of(next.getClass()).forEachInFinalField(next, toVisit::add);
-            }
+        ObjectWalk walk = ObjectWalk.from(root, each -> isPartOf(each, root));
+        while (walk.next() instanceof Object next) {
+            // Encoding an object lists its references. But until the root has become durable, a lock or bean in one
+            // of its final fields can end that encoding early, so those fields are also read directly.
+            encoding.forEachHeld(next, walk::accept);
+            UnsavedFields.of(next.getClass()).forEachInFinalField(next, walk::accept);
         }
-        return parts;
+        return walk.seen();
     }
 
     /** Returns false for values, other durable objects, and a container's beans. */

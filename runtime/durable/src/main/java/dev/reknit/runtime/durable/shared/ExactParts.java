@@ -11,6 +11,7 @@ import dev.reknit.runtime.encoding.write.Elements;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.encoding.write.ObjectTable;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.CrossProcessLock;
 import dev.reknit.runtime.state.Marked;
@@ -18,7 +19,6 @@ import dev.reknit.runtime.state.UndoLog;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +142,8 @@ final class ExactParts {
 
     /** Notes the result of a method, which the caller may edit. Needs no lock. */
     void returned(@Nullable Object result) {
-        if ((result instanceof Optional<?> optional ? optional.orElse(null) : result) instanceof Marked part) {
+        if ((result != null && Holders.includes(result.getClass()) ? Holders.valueOf(result) : result)
+                instanceof Marked part) {
             lastResult = part;
         }
     }

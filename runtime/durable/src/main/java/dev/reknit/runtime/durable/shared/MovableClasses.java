@@ -3,10 +3,10 @@ package dev.reknit.runtime.durable.shared;
 import dev.reknit.Key;
 import dev.reknit.runtime.durable.ReadGate;
 import dev.reknit.runtime.encoding.types.Saveable;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.stream.Stream;
 
 /**
  * Checks that a class can be a {@link SharedObject}, and enables the interception of its getters. Another process may
@@ -43,7 +43,7 @@ final class MovableClasses {
 
     private static boolean hasMutableState(Class<?> type) {
         return Saveable.class.isAssignableFrom(type)
-                && (Stream.of(type.getDeclaredFields()).anyMatch(MovableClasses::isMutable)
+                && (ClassFields.declaredBy(type).stream().anyMatch(MovableClasses::isMutable)
                         || hasMutableState(type.getSuperclass()));
     }
 

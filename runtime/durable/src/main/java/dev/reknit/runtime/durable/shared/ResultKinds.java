@@ -9,22 +9,17 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.Serializers;
+import dev.reknit.runtime.internal.Holders;
+import dev.reknit.runtime.internal.ObjectWalk;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.InstanceLock;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.BaseStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +98,7 @@ final class ResultKinds {
     }
 
     private static boolean isWrapper(Object object) {
-        return object instanceof Optional
+        return Holders.includes(object.getClass())
                 || (object instanceof Record && !(Serializers.of(object) instanceof RefusedSerializer));
     }
 
@@ -119,17 +114,13 @@ final class ResultKinds {
                 : EMPTY.contains(object.getClass());
     }
 
-    /** Passes the contents of an immutable holder, except nulls, to a consumer. */
-    static void contents(Object holder, Consumer<Object> to) {
-        Stream<?> all;
+    /** Follows the contents of an immutable holder. */
+    static void contents(Object holder, ObjectWalk walk) {
         if (holder instanceof Record) {
-            all = Instances.fieldsOf(holder.getClass()).stream().map(each -> Instances.get(each, holder));
-        } else if (holder instanceof Map<?, ?> map) {
-            all = Stream.concat(map.keySet().stream(), map.values().stream());
+            Instances.fieldsOf(holder.getClass()).forEach(each -> walk.accept(Instances.get(each, holder)));
         } else {
-            all = holder instanceof Optional<?> optional ? optional.stream() : ((Collection<?>) holder).stream();
+            walk.acceptContents(holder);
         }
-        all.filter(Objects::nonNull).forEach(to);
     }
 
     /**
@@ -140,17 +131,22 @@ final class ResultKinds {
         if (result == null || !isHolder.test(result)) {
             return result != null && test.test(result);
         }
-        Set<Object> opened = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> toVisit = new ArrayDeque<>();
-        for (Object next = result; next != null; next = toVisit.poll()) {
-            if (!isHolder.test(next)) {
-                if (test.test(next)) {
+        var walk = new ObjectWalk(/* expectedSize= */ 4) {
+            boolean isFound;
+
+            @Override
+            protected boolean admits(Object object) {
+                if (isHolder.test(object)) {
                     return true;
                 }
-            } else if (opened.add(next)) {
-                contents(next, toVisit::add);
+                isFound = isFound || test.test(object);
+                return false;
             }
+        };
+        walk.accept(result);
+        while (!walk.isFound && walk.next() instanceof Object holder) {
+            contents(holder, walk);
         }
-        return false;
+        return walk.isFound;
     }
 }

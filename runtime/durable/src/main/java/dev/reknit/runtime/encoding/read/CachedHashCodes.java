@@ -19,13 +19,10 @@ final class CachedHashCodes {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             List<Field> candidates = new ArrayList<>();
-            for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
-                OpenPackages.share(each);
-                for (Field field : each.getDeclaredFields()) {
-                    if (isMutableInteger(field) && FieldsSerializer.isDropped(field, type)) {
-                        field.setAccessible(true);
-                        candidates.add(field);
-                    }
+            for (Field field : AfterRecoveryStep.fieldsOf(type).beforeEachClass(OpenPackages::share)) {
+                if (isMutableInteger(field) && FieldsSerializer.isDropped(field, type)) {
+                    field.setAccessible(true);
+                    candidates.add(field);
                 }
             }
             return candidates;

@@ -23,6 +23,7 @@ import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.UnwovenParts;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -65,12 +66,10 @@ final class FinalFields {
         @Override
         protected Map<String, @Nullable Field> computeValue(Class<?> type) {
             Map<String, @Nullable Field> fields = new HashMap<>();
-            for (Class<?> level = type; level != null; level = level.getSuperclass()) {
-                for (Field each : level.getDeclaredFields()) {
-                    if (Modifier.isFinal(each.getModifiers())
-                            && DeclaredField.role(each).isSaved()) {
-                        fields.put(each.getName(), fields.containsKey(each.getName()) ? null : each);
-                    }
+            for (Field each : ClassFields.of(type)) {
+                if (Modifier.isFinal(each.getModifiers())
+                        && DeclaredField.role(each).isSaved()) {
+                    fields.put(each.getName(), fields.containsKey(each.getName()) ? null : each);
                 }
             }
             return fields;

@@ -115,15 +115,12 @@ final class PatchClasses {
         boolean mayHaveUnsaved = independent.contains(type)
                 || (serializer instanceof SaveableSerializer woven && woven.isDurableClass());
         allowPatches &= !AfterRecoveryStep.of(type).hasCallbacks();
-        for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (AfterRecoveryStep.isSaved(field)) {
-                    declarations +=
-                            (field.getName() + ' ' + field.getGenericType().getTypeName()).hashCode();
-                } else if (!Modifier.isStatic(field.getModifiers())
-                        && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)) {
-                    allowPatches &= mayHaveUnsaved; // An unsaved instance field that the weaver has not added.
-                }
+        for (Field field : AfterRecoveryStep.fieldsOf(type)) {
+            if (AfterRecoveryStep.isSaved(field)) {
+                declarations += (field.getName() + ' ' + field.getGenericType().getTypeName()).hashCode();
+            } else if (!Modifier.isStatic(field.getModifiers())
+                    && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)) {
+                allowPatches &= mayHaveUnsaved; // An unsaved instance field that the weaver has not added.
             }
         }
     }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding.read;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.types.FieldsSerializer;
 import dev.reknit.runtime.encoding.types.Instances;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -53,7 +54,7 @@ final class StaticFields extends ClassValue<List<Field>> {
 
     private static void add(Class<?> type, List<Field> fields) {
         OpenPackages.share(type);
-        for (Field each : type.getDeclaredFields()) {
+        for (Field each : ClassFields.declaredBy(type)) {
             if (Modifier.isStatic(each.getModifiers())
                     && !each.getType().isPrimitive()
                     && !each.getName().startsWith("reknit$")

@@ -16,21 +16,18 @@ import dev.reknit.runtime.encoding.types.SaveableSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.StateReader;
 import dev.reknit.runtime.encoding.types.StateTypes;
+import dev.reknit.runtime.internal.ObjectWalk;
 import dev.reknit.runtime.state.VerificationMode;
 import java.lang.reflect.Field;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -128,25 +125,22 @@ final class UnchangedObjects {
     /** Returns the objects within a fixed value that may be kept, by the serializer of their class. */
     private Map<Serializer, List<Object>> candidatesIn(Object constructed) {
         Map<Serializer, List<Object>> byClass = new IdentityHashMap<>(1);
-        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> toVisit = new ArrayDeque<>(List.of(constructed));
-        for (Object each = toVisit.poll(); each != null; each = toVisit.poll()) {
+        ObjectWalk walk = ObjectWalk.from(constructed, UnchangedObjects::isFixedPart);
+        while (walk.next() instanceof Object each) {
             Serializer serializer = Serializers.of(each.getClass());
-            Descriptor type = serializer.descriptor();
-            boolean isElsewhere = serializer instanceof SaveableSerializer woven && woven.isDurableClass();
-            if (type.kind().inline
-                    || !type.isFixed()
-                    || isElsewhere
-                    || SaveableSerializer.isInjected(each)
-                    || !seen.add(each)) {
-                continue;
-            }
             if (isSavedByFields(serializer) && needsIdentity(each)) {
                 byClass.computeIfAbsent(serializer, _ -> new ArrayList<>(1)).add(each);
             }
-            partsOf(each, serializer).stream().filter(Objects::nonNull).forEach(toVisit::add);
+            partsOf(each, serializer).forEach(walk);
         }
         return byClass;
+    }
+
+    private static boolean isFixedPart(Object object) {
+        Serializer serializer = Serializers.of(object.getClass());
+        Descriptor type = serializer.descriptor();
+        boolean isElsewhere = serializer instanceof SaveableSerializer woven && woven.isDurableClass();
+        return !type.kind().inline && type.isFixed() && !isElsewhere && !SaveableSerializer.isInjected(object);
     }
 
     private static boolean isSavedByFields(Serializer serializer) {

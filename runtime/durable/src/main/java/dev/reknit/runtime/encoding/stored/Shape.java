@@ -2,9 +2,9 @@ package dev.reknit.runtime.encoding.stored;
 
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.WeavingFormat;
+import dev.reknit.runtime.internal.ClassFields;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,8 +131,7 @@ public record Shape(String name, List<String> formerNames, List<Field> fields) {
     }
 
     private static boolean declares(Class<?> type, String field) {
-        return Stream.of(type.getDeclaredFields())
-                .anyMatch(each -> each.getName().equals(field));
+        return ClassFields.declaredBy(type).has(field);
     }
 
     // Implemented by hand, since the generated methods take 20 ms to link.

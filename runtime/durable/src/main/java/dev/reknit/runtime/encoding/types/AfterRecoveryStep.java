@@ -5,6 +5,7 @@ import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.ClassCode;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.io.IOException;
@@ -59,6 +60,11 @@ public final class AfterRecoveryStep {
 
     public static boolean hasSavedFields(@Nullable Class<?> type) {
         return type != null && (type.isRecord() || Saveable.class.isAssignableFrom(type) || UNWOVEN.get(type));
+    }
+
+    /** Returns the fields of a class and its superclasses, as far as these {@linkplain #hasSavedFields have saved ones}. */
+    public static ClassFields fieldsOf(Class<?> type) {
+        return ClassFields.of(type, AfterRecoveryStep::hasSavedFields);
     }
 
     /** Returns whether an object needs this step. */

@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.types.ConstructorValues.Name;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.collections.ViewAccess;
 import java.io.Serializable;
 import java.lang.invoke.SerializedLambda;
@@ -38,7 +39,7 @@ public final class ComparatorConstants {
         protected List<Field> computeValue(Class<?> type) {
             List<Field> fields = new ArrayList<>();
             try {
-                for (Field each : type.getDeclaredFields()) {
+                for (Field each : ClassFields.declaredBy(type)) {
                     if (Modifier.isStatic(each.getModifiers())
                             && Modifier.isFinal(each.getModifiers())
                             && Comparator.class.isAssignableFrom(each.getType())) {

@@ -4,6 +4,7 @@ import dev.reknit.runtime.encoding.jdk.ElementsSerializer;
 import dev.reknit.runtime.encoding.jdk.EntriesSerializer;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.reflect.Modifier;
 import java.time.InstantSource;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,7 +128,7 @@ final class ComparatorSearch {
     private static boolean isNameable(Object value) {
         return value instanceof InstantSource
                 || (value instanceof Comparator
-                        && Stream.of(value.getClass().getDeclaredFields())
+                        && ClassFields.declaredBy(value.getClass()).stream()
                                 .allMatch(each -> (each.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) != 0
                                         || each.isSynthetic()));
     }

@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ClassFields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.IdentityHashMap;
@@ -61,7 +62,7 @@ public final class ConstantSerializer extends Serializer {
 
     private ConstantSerializer(Class<?> type, Shape shape) {
         super(type, List.of(shape), Descriptor.of(Kind.NAMED, List.of(shape.bare())));
-        for (Field each : type.getDeclaredFields()) {
+        for (Field each : ClassFields.declaredBy(type)) {
             if (isConstant(each)) {
                 Object value = value(each);
                 // Prefer a public name, since a library may drop the others in its next release.
@@ -248,7 +249,7 @@ public final class ConstantSerializer extends Serializer {
         Stream<Field> fields = isOfOtherClass(name)
                 ? ofOtherClasses.stream()
                         .filter(each -> DeclaredConstants.namesOf(each).contains(name))
-                : Stream.of(type().getDeclaredFields())
+                : ClassFields.declaredBy(type()).stream()
                         .filter(this::isConstant)
                         .filter(each -> each.getName().equals(name)
                                 || EnumSerializer.formerNames(each).contains(name));

@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import java.lang.reflect.Field;
@@ -82,7 +83,7 @@ public final class DeclaredConstants {
 
     static List<Field> constantsOf(Class<?> owner) {
         OpenPackages.share(owner);
-        return Stream.of(owner.getDeclaredFields())
+        return ClassFields.declaredBy(owner).stream()
                 .filter(each -> Modifier.isStatic(each.getModifiers()) && Modifier.isFinal(each.getModifiers()))
                 .filter(each -> !each.getType().isPrimitive()
                         && !each.isSynthetic()

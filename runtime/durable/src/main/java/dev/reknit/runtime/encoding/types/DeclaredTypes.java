@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding.types;
 
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
@@ -47,7 +48,7 @@ final class DeclaredTypes {
                     add(each);
                 }
             }
-            for (Field each : type.getDeclaredFields()) {
+            for (Field each : ClassFields.declaredBy(type)) {
                 // Even an @Ephemeral field counts. Only static fields and unsaved transient ones do not.
                 DeclaredField declared = new DeclaredField(each);
                 if (!declared.isStatic() && (!declared.isTransient() || !FieldsSerializer.isDropped(each, type))) {

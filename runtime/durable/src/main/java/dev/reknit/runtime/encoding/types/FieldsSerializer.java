@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.reflect.Field;
@@ -63,6 +64,11 @@ public sealed class FieldsSerializer extends Serializer permits CollectionSubcla
             levels.add(0, each);
         }
         return levels;
+    }
+
+    /** Returns the fields of the {@link #levels} of a class, including the static ones. */
+    static Stream<Field> allFields(Class<?> type) {
+        return levels(type).stream().flatMap(each -> ClassFields.declaredBy(each).stream());
     }
 
     private static Stream<Field> saved(Class<?> level, Class<?> type) {

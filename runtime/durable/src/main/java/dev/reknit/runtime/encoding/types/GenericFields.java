@@ -28,15 +28,12 @@ final class GenericFields {
 
     GenericFields(Class<?> type) {
         TypeArguments.of(type).forEach((field, resolved) -> generic.add(new Declared(field, resolved)));
-        for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
-            OpenPackages.share(each);
-            for (Field field : each.getDeclaredFields()) {
-                if (AfterRecoveryStep.isSaved(field)
-                        && field.getGenericType() instanceof ParameterizedType
-                        && ElementTypes.hasElements(field.getType())) {
-                    field.setAccessible(true);
-                    collections.add(new Declared(field, ResolvedType.of(field.getGenericType(), Map.of())));
-                }
+        for (Field field : AfterRecoveryStep.fieldsOf(type).beforeEachClass(OpenPackages::share)) {
+            if (AfterRecoveryStep.isSaved(field)
+                    && field.getGenericType() instanceof ParameterizedType
+                    && ElementTypes.hasElements(field.getType())) {
+                field.setAccessible(true);
+                collections.add(new Declared(field, ResolvedType.of(field.getGenericType(), Map.of())));
             }
         }
     }

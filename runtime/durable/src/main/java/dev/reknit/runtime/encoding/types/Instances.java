@@ -2,13 +2,13 @@ package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.internal.SourceProbe;
 import java.io.OptionalDataException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +106,7 @@ public final class Instances {
     /** Returns the accessible instance fields that one class declares, without those of the weaver. */
     public static List<Field> fieldsOf(Class<?> level) {
         OpenPackages.share(level);
-        List<Field> fields = Stream.of(level.getDeclaredFields())
+        List<Field> fields = ClassFields.declaredBy(level).stream()
                 .filter(each -> !Modifier.isStatic(each.getModifiers())
                         && !each.getName().startsWith("reknit$"))
                 .toList();

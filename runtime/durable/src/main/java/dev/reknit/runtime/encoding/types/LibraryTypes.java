@@ -212,8 +212,7 @@ public final class LibraryTypes {
         if (!seen.add(type)) {
             return true; // The first visit of the class decides, which ends cycles.
         }
-        return FieldsSerializer.levels(type).stream()
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        return FieldsSerializer.allFields(type)
                 .filter(each -> !Modifier.isStatic(each.getModifiers()))
                 .allMatch(each -> Modifier.isFinal(each.getModifiers()) && isImmutableFieldType(each.getType(), seen));
     }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,8 +124,7 @@ public final class NamedValueLookup {
 
     /** Returns whether a comparator has a field for another one, which a stored name may stand for instead. */
     private static boolean wrapsAnother(Object value) {
-        return FieldsSerializer.levels(value.getClass()).stream()
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        return FieldsSerializer.allFields(value.getClass())
                 .anyMatch(each ->
                         !Modifier.isStatic(each.getModifiers()) && Comparator.class.isAssignableFrom(each.getType()));
     }

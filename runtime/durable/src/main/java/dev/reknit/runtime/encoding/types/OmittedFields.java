@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ObjectWalk;
 import dev.reknit.runtime.state.fields.DeclaredField;
 import dev.reknit.runtime.state.fields.Ephemerals;
 import dev.reknit.runtime.state.fields.FieldRole;
@@ -34,8 +35,7 @@ public final class OmittedFields {
     private static final ClassValue<List<Field>> OF = new ClassCache<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            return FieldsSerializer.levels(type).stream()
-                    .flatMap(each -> Stream.of(each.getDeclaredFields()))
+            return FieldsSerializer.allFields(type)
                     .filter(each -> DeclaredField.role(each) == FieldRole.EPHEMERAL
                             && Ephemerals.includes(each)
                             && !new DeclaredField(each).isUnserializedVariable()
@@ -80,8 +80,7 @@ public final class OmittedFields {
 
     /** Returns whether one of the static fields, or else of the instance fields, of an object holds a target. */
     private static boolean refersTo(Object holder, Object target, boolean isStatic) {
-        return FieldsSerializer.levels(holder.getClass()).stream()
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        return FieldsSerializer.allFields(holder.getClass())
                 .anyMatch(each -> Modifier.isStatic(each.getModifiers()) == isStatic
                         && each.trySetAccessible()
                         && Instances.get(each, holder) == target);
@@ -149,21 +148,15 @@ public final class OmittedFields {
 
     /** Returns the constructed objects of a root; none unless it is durable. */
     static Set<Object> constructed(@Nullable Object root) {
-        Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> pending = new ArrayDeque<>(root != null && isDurable(root) ? List.of(root) : List.of());
-        for (Object next = pending.poll(); next != null; next = pending.poll()) {
+        ObjectWalk walk = ObjectWalk.from(root, each -> isDurable(each) == (each == root));
+        while (walk.next() instanceof Object next) {
             Serializer serializer = GeneratedSubclassSerializer.ofExisting(next);
-            int finals = found.add(next) && hasFields(serializer)
-                    ? serializer.descriptor().finals()
-                    : 0;
+            int finals = hasFields(serializer) ? serializer.descriptor().finals() : 0;
             for (int i = 0; i < finals; i++) {
-                Object part = Instances.get(serializer.field(i), next);
-                if (part != null && !isDurable(part)) {
-                    pending.add(part);
-                }
+                walk.accept(Instances.get(serializer.field(i), next));
             }
         }
-        return found;
+        return walk.seen();
     }
 
     private static boolean isDurable(Object object) {

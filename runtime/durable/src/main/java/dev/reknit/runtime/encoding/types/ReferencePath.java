@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Refusal;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
@@ -20,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,8 +187,7 @@ public final class ReferencePath {
     private boolean isOfLibrary(Step step) {
         Class<?> type = holder(step).getClass();
         return Serializers.of(type) instanceof FieldsSerializer
-                || Stream.of(type.getDeclaredFields())
-                        .anyMatch(each -> each.getName().equals("reknit$library"));
+                || ClassFields.declaredBy(type).has("reknit$library");
     }
 
     /** Returns the field of a step; null for one that only an earlier version of the class had. */
@@ -239,8 +238,7 @@ public final class ReferencePath {
 
     /** Returns whether a {@link Redundant} field of a class gets its instances from a field. */
     private static boolean suppliesPool(Class<?> type, String field) {
-        return FieldsSerializer.levels(type).stream()
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        return FieldsSerializer.allFields(type)
                 .map(each -> each.getAnnotation(Redundant.class))
                 .anyMatch(each -> each != null && each.from().equals(field));
     }

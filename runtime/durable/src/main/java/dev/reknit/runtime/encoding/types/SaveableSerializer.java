@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.fields.Ephemerals;
@@ -91,11 +92,9 @@ public final class SaveableSerializer extends Serializer {
 
     /** Returns the {@link Key} field, or null if there is none. */
     public static @Nullable Field keyField(Class<?> type) {
-        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (field.isAnnotationPresent(Key.class)) {
-                    return field;
-                }
+        for (Field field : ClassFields.of(type)) {
+            if (field.isAnnotationPresent(Key.class)) {
+                return field;
             }
         }
         return null;

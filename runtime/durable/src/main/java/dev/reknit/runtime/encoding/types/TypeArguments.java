@@ -52,14 +52,11 @@ public final class TypeArguments {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             List<Field> generic = new ArrayList<>();
-            for (Class<?> each = type; AfterRecoveryStep.hasSavedFields(each); each = each.getSuperclass()) {
-                OpenPackages.share(each);
-                for (Field field : each.getDeclaredFields()) {
-                    if (AfterRecoveryStep.isSaved(field)
-                            && !(field.getGenericType() instanceof Class)
-                            && field.trySetAccessible()) {
-                        generic.add(field);
-                    }
+            for (Field field : AfterRecoveryStep.fieldsOf(type).beforeEachClass(OpenPackages::share)) {
+                if (AfterRecoveryStep.isSaved(field)
+                        && !(field.getGenericType() instanceof Class)
+                        && field.trySetAccessible()) {
+                    generic.add(field);
                 }
             }
             return List.copyOf(generic);

@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +51,7 @@ public final class UnsavedFields {
     /** Maps stored fields, by identity, to the unsaved fields that have their names now. */
     static Map<Shape.Field, Field> successors(Descriptor stored, Class<?> type) {
         Map<Shape.Field, Field> found = new IdentityHashMap<>();
-        List<Field> unsaved = FieldsSerializer.levels(type).stream()
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        List<Field> unsaved = FieldsSerializer.allFields(type)
                 .filter(each -> CapturableTypes.role(each, type).isLeftToApplication())
                 .toList();
         for (Shape.Field field : stored.fields()) {

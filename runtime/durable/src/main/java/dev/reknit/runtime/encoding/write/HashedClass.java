@@ -5,11 +5,11 @@ import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.encoding.types.Codecs;
 import dev.reknit.runtime.encoding.types.Saveable;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.Arrays;
 
 /**
  * The properties of a class that {@link WrittenHash} needs. They are cached, because checking an object against several
@@ -58,7 +58,7 @@ final class HashedClass {
                 return new Field[0];
             }
             OpenPackages.share(type);
-            Field[] saved = Arrays.stream(type.getDeclaredFields())
+            Field[] saved = ClassFields.declaredBy(type).stream()
                     .filter(each ->
                             !Modifier.isStatic(each.getModifiers()) && !each.isAnnotationPresent(Ephemeral.class))
                     .toArray(Field[]::new);

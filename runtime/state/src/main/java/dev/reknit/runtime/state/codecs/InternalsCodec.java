@@ -1,16 +1,11 @@
 package dev.reknit.runtime.state.codecs;
 
+import dev.reknit.runtime.internal.ObjectWalk;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Marked;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the unwoven objects that the fields of a library object refer to. The store saves them together as one record,
@@ -24,17 +19,17 @@ public final class InternalsCodec extends Codec<Object, List<SavedContents<?, ?>
 
     @Override
     public List<SavedContents<?, ?>> read(Object object) {
-        Walk walk = new Walk();
-        walk.add(object);
+        ObjectWalk walk = ObjectWalk.from(object, InternalsCodec::isInternal);
+        References following = References.to(walk);
         List<SavedContents<?, ?>> internals = new ArrayList<>();
-        for (Object next = walk.pending.poll(); next != null; next = walk.pending.poll()) {
+        for (Object next = walk.next(); next != null; next = walk.next()) {
             PartLayout layout = PartLayout.of(next);
             for (Codec<?, ?> each : layout.codecs()) {
                 // Nested library objects have this codec too. It is skipped, since this walk covers their internals.
                 SavedContents<?, ?> contents =
                         each == this ? null : SavedContents.read(each, next, /* isPart= */ false);
                 if (contents != null) {
-                    contents.references(walk);
+                    contents.references(following);
                     // A container, such as a view, needs no copy; only its elements do.
                     if (layout.role() != PartLayout.Role.CONTAINER || CopyRules.isOfWovenLibrary(next)) {
                         internals.add(contents);
@@ -56,36 +51,11 @@ public final class InternalsCodec extends Codec<Object, List<SavedContents<?, ?>
         saved.stream().filter(each -> !each.isUnchanged()).forEach(SavedContents::write);
     }
 
-    private static final class Walk implements References {
-        private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        private final Deque<Object> pending = new ArrayDeque<>();
-
-        void add(@Nullable Object object) {
-            if (SourceProbe.IN_NATIVE_IMAGE && object != null) {
-                ImageTypes.checkPart(object);
-            }
-            if (object != null
-                    && (!(object instanceof Marked) || CopyRules.isOfWovenLibrary(object))
-                    && !PartLayout.of(object).codecs().isEmpty()
-                    && seen.add(object)) {
-                pending.add(object);
-            }
+    private static boolean isInternal(Object object) {
+        if (SourceProbe.IN_NATIVE_IMAGE) {
+            ImageTypes.checkPart(object);
         }
-
-        @Override
-        public void field(@Nullable Object target, String name) {
-            add(target);
-        }
-
-        @Override
-        public void element(@Nullable Object target, int index) {
-            add(target);
-        }
-
-        @Override
-        public void entry(@Nullable Object key, @Nullable Object value) {
-            add(key);
-            add(value);
-        }
+        return (!(object instanceof Marked) || CopyRules.isOfWovenLibrary(object))
+                && !PartLayout.of(object).codecs().isEmpty();
     }
 }

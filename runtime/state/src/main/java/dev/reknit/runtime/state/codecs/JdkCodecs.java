@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.codecs;
 
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.state.ArrayLog;
 import dev.reknit.runtime.state.codecs.ElementsCodec.Asks;
 import dev.reknit.runtime.state.codecs.TypeRules.Reach;
@@ -8,7 +9,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ public enum JdkCodecs {
             java.util.Collections$CheckedSortedMap java.util.Collections$CheckedNavigableMap
             """),
     ENUM_SET(Reach.ALL, "java.util.EnumSet"),
-    OPTIONAL(Reach.EXACT, "java.util.Optional"),
+    HOLDER(Reach.EXACT, "java.util.Optional"),
     KEY_SET(Reach.EXACT, "java.util.concurrent.ConcurrentHashMap$KeySetView"),
     IMMUTABLE_ENTRY(Reach.EXACT, "java.util.KeyValueHolder java.util.AbstractMap$SimpleImmutableEntry"),
     SIMPLE_ENTRY(Reach.EXACT, "java.util.AbstractMap$SimpleEntry"),
@@ -139,7 +139,7 @@ public enum JdkCodecs {
             case HASHED -> ElementsCodec.collection(Asks.HASH);
             case MAP -> MapCodec.map();
             case ENUM_SET -> ElementsCodec.collection(Asks.NOTHING);
-            case OPTIONAL -> ElementsCodec.<Optional<?>>holder(each -> each.orElse(null));
+            case HOLDER -> ElementsCodec.<Object>holder(Holders::valueOf);
             case KEY_SET ->
                 ElementsCodec.<ConcurrentHashMap.KeySetView<?, ?>>holder(ConcurrentHashMap.KeySetView::getMap);
             case IMMUTABLE_ENTRY -> ElementsCodec.<Map.Entry<?, ?>>slots(JdkCodecs::keyAndValue, (entry, _) -> {});

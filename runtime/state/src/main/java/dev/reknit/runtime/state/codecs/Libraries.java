@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.codecs;
 
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CommitListener;
 import dev.reknit.runtime.state.StateParts;
@@ -115,15 +116,10 @@ public final class Libraries {
 
     private static boolean declares(Class<?> type, String marker) {
         try {
-            for (Field each : type.getDeclaredFields()) {
-                if (each.getName().equals(marker)) {
-                    return true;
-                }
-            }
+            return ClassFields.declaredBy(type).has(marker);
         } catch (LinkageError missing) {
-            // The type of a field belongs to an optional dependency that is missing.
+            return false; // The type of a field belongs to an optional dependency that is missing.
         }
-        return false;
     }
 
     /** Returns whether a class belongs to a library, or inherits fields from one, as a generated message does. */
@@ -137,7 +133,7 @@ public final class Libraries {
 
     private static Stream<Field> declaredFields(Class<?> type) {
         try {
-            return Stream.of(type.getDeclaredFields());
+            return ClassFields.declaredBy(type).stream();
         } catch (LinkageError missing) {
             return Stream.empty(); // The type of a field belongs to an optional dependency that is missing.
         }

@@ -3,23 +3,21 @@ package dev.reknit.runtime.state.codecs;
 import dev.reknit.Checkpointed;
 import dev.reknit.OwnsState;
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.ClassFields;
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.internal.ObjectWalk;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Tracked;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,21 +64,21 @@ public final class MutableState {
     }
 
     private static boolean isIn(Object start, boolean skipsServices) {
-        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> toVisit = new ArrayDeque<>(List.of(start));
-        boolean skips = skipsServices;
-        while (!toVisit.isEmpty()) {
-            Object holder = toVisit.remove();
+        var walk = new ObjectWalk(/* expectedSize= */ 16) {
+            boolean skips = skipsServices;
+
+            @Override
+            protected boolean admits(Object object) {
+                return !InstanceLock.isDurable(object) && !(skips && isService(object));
+            }
+        };
+        for (Object holder = start; holder != null; holder = walk.next()) {
             List<@Nullable Object> contents = contentsIfImmutable(holder);
             if (contents == null) {
                 return true;
             }
-            skips &= !ownsAny(holder.getClass());
-            for (Object each : contents) {
-                if (each != null && !InstanceLock.isDurable(each) && !(skips && isService(each)) && seen.add(each)) {
-                    toVisit.add(each);
-                }
-            }
+            walk.skips &= !ownsAny(holder.getClass());
+            contents.forEach(walk);
         }
         return false;
     }
@@ -120,8 +118,8 @@ public final class MutableState {
         if (object instanceof Enum<?> || ThreadSafety.isMeter(type)) {
             return contents;
         }
-        if (object instanceof Optional<?> optional) {
-            contents.add(optional.orElse(null));
+        if (Holders.includes(type)) {
+            contents.add(Holders.valueOf(object));
         } else if (object instanceof Map<?, ?> map && isImmutableCollection(type)) {
             contents.addAll(map.keySet());
             contents.addAll(map.values());
@@ -157,12 +155,10 @@ public final class MutableState {
     private static List<Field> fieldsOf(Class<?> type) {
         List<Field> fields = new ArrayList<>();
         // The fields that a container's subclass adds are not state, but those of a lambda are its captured values.
-        Class<?> each = type.isHidden() ? type : GeneratedClasses.bean(type);
-        for (; each != null && each != Object.class; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if (mayLeadToState(field, type)) {
-                    fields.add(field);
-                }
+        Class<?> declared = type.isHidden() ? type : GeneratedClasses.bean(type);
+        for (Field field : ClassFields.of(declared)) {
+            if (mayLeadToState(field, type)) {
+                fields.add(field);
             }
         }
         return fields;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.codecs;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.Holders;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TouchLog;
@@ -111,6 +112,9 @@ public record PartLayout(
         if (Enum.class.isAssignableFrom(type)) {
             return IGNORED;
         }
+        if (Holders.includes(type)) {
+            return container(JdkCodecs.HOLDER);
+        }
         boolean tracked = type.getPackageName().equals(TRACKED_COLLECTIONS);
         if (tracked || TypeRules.isJdk(type)) {
             if (Iterator.class.isAssignableFrom(type) || Stream.class.isAssignableFrom(type)) {
@@ -148,7 +152,7 @@ public record PartLayout(
             return IGNORED;
         }
         // Only the fallback codecs for unlisted collections, maps and entries have Reach.JDK. Those count as views.
-        if (family == JdkCodecs.OPTIONAL || family.reach() == TypeRules.Reach.JDK) {
+        if (family.reach() == TypeRules.Reach.JDK) {
             return container(family);
         }
         boolean wraps =
@@ -179,15 +183,12 @@ public record PartLayout(
         boolean onlyArrays = type.isHidden() && TouchLog.hasBarriers(type);
         boolean skipsValues = isRecordOrLambda(type);
         List<Field> fields = new ArrayList<>();
-        for (Class<?> each = declared; !TypeRules.isJdk(each); each = each.getSuperclass()) {
-            OpenPackages.share(each);
-            for (Field field : each.getDeclaredFields()) {
-                if (FollowedFields.isStateOf(type, field)
-                        && (!onlyArrays || field.getType().isArray())
-                        && !(skipsValues && FollowedFields.isValue(field.getType()))
-                        && field.trySetAccessible()) {
-                    fields.add(field);
-                }
+        for (Field field : TypeRules.fieldsOutsideJdk(declared).beforeEachClass(OpenPackages::share)) {
+            if (FollowedFields.isStateOf(type, field)
+                    && (!onlyArrays || field.getType().isArray())
+                    && !(skipsValues && FollowedFields.isValue(field.getType()))
+                    && field.trySetAccessible()) {
+                fields.add(field);
             }
         }
         return fields;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.codecs;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.ClassCode;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.CapturableTypes;
 import java.io.IOException;
 import java.io.Serializable;
@@ -105,7 +106,7 @@ public final class ThreadSafety {
         }
         OpenPackages.share(type);
         List<Field> finalFields = new ArrayList<>(inherited.finalFields);
-        for (Field each : type.getDeclaredFields()) {
+        for (Field each : ClassFields.declaredBy(type)) {
             if (FollowedFields.isState(each) && isSynchronizing(each)) {
                 return SYNCHRONIZED;
             }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.codecs;
 
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.runtime.state.fields.Ephemerals;
 import java.util.HashMap;
@@ -206,5 +207,10 @@ public final class TypeRules {
         ClassLoader loader = type.getClassLoader();
         return (loader == null || loader == ClassLoader.getPlatformClassLoader())
                 && type.getModule().isNamed();
+    }
+
+    /** Returns the fields of a class and its superclasses, except those that the JDK declares. */
+    public static ClassFields fieldsOutsideJdk(Class<?> type) {
+        return ClassFields.of(type, each -> !isJdk(each));
     }
 }

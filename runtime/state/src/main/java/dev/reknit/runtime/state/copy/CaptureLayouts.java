@@ -4,6 +4,7 @@ import dev.reknit.OwnsState;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.internal.SourceProbe;
 import dev.reknit.runtime.state.Tracked;
@@ -23,7 +24,6 @@ import dev.reknit.runtime.state.fields.FieldRole;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -227,14 +227,14 @@ public final class CaptureLayouts {
         for (; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
             TrackedFields logged = TrackedFields.of(each);
             boolean isExtendedByUnwoven = hasUnwovenSubclass; // A final copy, for the lambda.
-            List<Field> fields = Arrays.stream(each.getDeclaredFields())
+            List<Field> fields = ClassFields.declaredBy(each).stream()
                     .filter(field -> FollowedFields.isState(field) && !logged.logs(field, isExtendedByUnwoven))
                     .toList();
             hasUnwovenSubclass |= !logged.woven();
             List<Field> transients = new ArrayList<>(0);
             List<Field> unsaved = new ArrayList<>(0);
             // The transient fields of Reknit's own classes, such as tracked collections, are their bookkeeping.
-            for (Field field : each.getName().startsWith(RUNTIME) ? new Field[0] : each.getDeclaredFields()) {
+            for (Field field : each.getName().startsWith(RUNTIME) ? List.<Field>of() : ClassFields.declaredBy(each)) {
                 FieldRole role = Libraries.role(field, type);
                 if (role.isRolledBack() && role != FieldRole.PLAIN && !logged.logs(field, isExtendedByUnwoven)) {
                     if (!role.isOnlyRolledBack() && !isOfApplication(each)) {

@@ -50,12 +50,9 @@ final class CaptureRejection {
         for (ObjectPath at = path; at != null; at = at.owner()) {
             Object holder = objects.get(at.owner());
             Class<?> type = holder == null || holder instanceof Record ? Object.class : holder.getClass();
-            for (; !TypeRules.isJdk(type); type = type.getSuperclass()) {
-                for (Field each : type.getDeclaredFields()) {
-                    if (each.getName().equals(at.step())) {
-                        return each;
-                    }
-                }
+            if (at.step() instanceof String name
+                    && TypeRules.fieldsOutsideJdk(type).named(name) instanceof Field field) {
+                return field;
             }
         }
         return null;

@@ -55,16 +55,15 @@ final class AliasSearch {
                     || TypeRules.find(type) != null) {
                 return fields;
             }
-            for (Class<?> each = type; each != null && !TypeRules.isJdk(each); each = each.getSuperclass()) {
-                for (Field field : each.getDeclaredFields()) {
-                    boolean isHidden = isWoven
-                            && (Modifier.isStatic(field.getModifiers())
-                                    || (Tracked.class.isAssignableFrom(type)
-                                            && (Modifier.isPrivate(field.getModifiers())
-                                                    || !TrackedFields.of(each).isOpen(field))));
-                    if (!isHidden && FollowedFields.mayLeadToPart(field) && field.trySetAccessible()) {
-                        fields.add(field);
-                    }
+            for (Field field : TypeRules.fieldsOutsideJdk(type)) {
+                boolean isHidden = isWoven
+                        && (Modifier.isStatic(field.getModifiers())
+                                || (Tracked.class.isAssignableFrom(type)
+                                        && (Modifier.isPrivate(field.getModifiers())
+                                                || !TrackedFields.of(field.getDeclaringClass())
+                                                        .isOpen(field))));
+                if (!isHidden && FollowedFields.mayLeadToPart(field) && field.trySetAccessible()) {
+                    fields.add(field);
                 }
             }
             return fields;

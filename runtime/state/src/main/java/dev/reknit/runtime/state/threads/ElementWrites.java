@@ -160,18 +160,14 @@ final class ElementWrites {
     private boolean hasOtherWriter() {
         boolean isHeld = false;
         try {
-            for (Class<?> type = holder == null ? Object.class : holder.getClass();
-                    !TypeRules.isJdk(type);
-                    type = type.getSuperclass()) {
-                for (Field each : type.getDeclaredFields()) {
-                    boolean isTurn = each.getName().equals("reknit$turn");
-                    if (isTurn || each.getType().isArray()) {
-                        each.setAccessible(true);
-                        if (isTurn && each.getLong(holder) == turn) {
-                            return false;
-                        }
-                        isHeld |= !isTurn && leadsToArray(each.get(holder));
+            for (Field each : TypeRules.fieldsOutsideJdk(holder == null ? Object.class : holder.getClass())) {
+                boolean isTurn = each.getName().equals("reknit$turn");
+                if (isTurn || each.getType().isArray()) {
+                    each.setAccessible(true);
+                    if (isTurn && each.getLong(holder) == turn) {
+                        return false;
                     }
+                    isHeld |= !isTurn && leadsToArray(each.get(holder));
                 }
             }
         } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state.threads;
 
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.internal.ClassCache;
+import dev.reknit.runtime.internal.ClassFields;
 import dev.reknit.runtime.state.EntryCursor;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.TrackedCollection;
@@ -206,7 +207,7 @@ record ThreadTraits(boolean isJdk, boolean isConcurrent, boolean hasCalls) {
 
     private static boolean declaresSynchronization(Class<?> type) {
         try {
-            for (Field each : type.getDeclaredFields()) {
+            for (Field each : ClassFields.declaredBy(type)) {
                 boolean synchronizes = Modifier.isVolatile(each.getModifiers())
                         || each.getType().getPackageName().equals("java.util.concurrent.locks");
                 if (synchronizes && !each.isSynthetic() && !Modifier.isStatic(each.getModifiers())) {
