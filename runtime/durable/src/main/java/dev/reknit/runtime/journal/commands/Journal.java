@@ -254,11 +254,6 @@ public final class Journal {
         return objectLog.checkpoint(types, records, ofUnit);
     }
 
-    /** Returns the position from which the index may lack records of the object; 0 if it lacks none. */
-    public long unsettledFrom() {
-        return objectLog.unsettledFrom();
-    }
-
     /** Lets the index drop older records, since no checkpoint file before the position remains. */
     public void forgetBefore(long position) {
         objectLog.forgetBefore(position);
