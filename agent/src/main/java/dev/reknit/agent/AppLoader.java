@@ -247,9 +247,8 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return known;
     }
 
-    /** The deprecated rule that selects state by its package applies unless the option {@code state} is set. */
     @Override
-    public boolean selectsByPackage() {
+    public boolean isApplicationUndeclared() {
         return appLoaders.options().state().isEmpty();
     }
 

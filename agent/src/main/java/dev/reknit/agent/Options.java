@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param log where events go
  * @param include patterns of class names; empty for all
  * @param exclude patterns of class names that are not woven, even if they are included
- * @param state patterns of the classes that belong to the application, in whatever jar or folder they are; if empty, the
- *     deprecated package rule selects them
+ * @param state patterns of the classes that belong to the application, in whatever jar or folder they are
  * @param library patterns of the classes of the libraries to weave
  * @param rules rule files, which precede those that the agent finds by itself
  * @param tracking whether classes record the changes of checkpointed calls in the undo log

@@ -110,8 +110,7 @@ final class WeaveReporter {
                 || code == WeaveCode.EPHEMERAL_UNMATCHED
                 || code == WeaveCode.CONSTANT_UNMATCHED
                 || code == WeaveCode.CONSTANT_MAY_CHANGE
-                || code == WeaveCode.STATE_CLASS_UNWOVEN
-                || code == WeaveCode.STATE_BY_PACKAGE;
+                || code == WeaveCode.STATE_CLASS_UNWOVEN;
     }
 
     /** Selects one warning for each member. The weaver warns of every method of a pool, which may have hundreds. */

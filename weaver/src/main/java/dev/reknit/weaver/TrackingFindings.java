@@ -58,10 +58,6 @@ record TrackingFindings(
         if (plan.durable() != null) {
             Reflection.warning(plan.type(), nest).ifPresent(warnings::add);
         }
-        Problem packageRuleWarning = tracking.packageRuleWarning(plan.type());
-        if (packageRuleWarning != null) {
-            warnings.add(packageRuleWarning);
-        }
         return warnings;
     }
 

@@ -111,7 +111,7 @@ public final class JdbcStoreProvider implements StoreProvider {
 
     @Override
     public boolean isShared(StoreSettings settings) {
-        return settings.text(SHARED, "").equalsIgnoreCase("exact") || settings.flag(SHARED, false);
+        return settings.flag(SHARED, false);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package dev.reknit.weaver.model;
 
 import dev.reknit.runtime.encoding.types.LibraryTypes;
-import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.model.Origin.Kind;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,35 +11,43 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Both depend on the {@link Origin} of a class: this build ({@code OWN}), another module or a dependency, which are
  * <i>out of reach</i> of this weaver, or a folder or jar of a class loader. A <i>bundle</i> is a jar that has the
- * application together with its libraries. The <i>package rule</i> adds the classes that share a package prefix.
+ * application together with its libraries.
  *
  * @param home the origin of the class
- * @param prefix selects further classes by the deprecated {@link PackageRule}, for example {@code com.acme.} for
- *     {@code com.acme.shop.Cart}; null if that rule does not apply
+ * @param prefix the packages of other jars that may be the application's too, such as {@code com.acme.} for {@code
+ *     com.acme.shop.Cart}; null if the user has declared which are, or a build knows that
  */
 public record Application(
         ClassIndex index, Origin home, @Nullable String prefix) {
 
+    /** The second segments that many organizations share, such as {@code github} in {@code io.github.acme}. */
+    private static final Set<String> SHARED =
+            Set.of("ac apache bitbucket co com eclipse edu github gitlab google gov net org reknit".split(" ", -1));
+
     /** Returns the application of the class with this internal name. */
     public static Application of(ClassIndex index, String type) {
         return new Application(
-                index,
-                index.origin(type),
-                index.selectsByPackage() ? PackageRule.prefixOf(type.replace('/', '.')) : null);
+                index, index.origin(type), index.isApplicationUndeclared() ? prefixOf(type.replace('/', '.')) : null);
     }
 
-    /** Returns whether the package rule counts a class as this application's. */
-    public boolean hasByPackage(String type) {
+    /** Returns the first two or three packages of a binary name; empty for none. */
+    private static String prefixOf(String name) {
+        int first = name.indexOf('.');
+        int second = name.indexOf('.', first + 1);
+        int third =
+                second >= 0 && SHARED.contains(name.substring(first + 1, second)) ? name.indexOf('.', second + 1) : -1;
+        return name.substring(0, Math.max(first, Math.max(second, third)) + 1);
+    }
+
+    /** Returns whether a class of any jar may be this application's. Its code is checked, but it is not woven as state. */
+    public boolean mayHave(String type) {
         return prefix != null
-                && PackageRule.selects(prefix, type.replace('/', '.'))
+                && (prefix.isEmpty()
+                        ? type.indexOf('/') < 0
+                        : type.replace('/', '.').startsWith(prefix))
                 && !type.startsWith("dev/reknit/")
                 && !isKnownLibrary(type)
                 && !index.origin(type).isOutOfReach();
-    }
-
-    /** Returns whether the package rule has a class woven, as if it were in the application's jar. */
-    public boolean weavesByPackage(ClassModel type) {
-        return hasByPackage(type.name()) && !type.isWoven() && !needsForm(type);
     }
 
     /**
@@ -57,7 +65,7 @@ public record Application(
         }
         return switch (origin.kind()) {
             case OWN, MODULE, FOLDER -> true;
-            case JAR, BUNDLE -> (origin.equals(home) && !isKnownLibrary(type)) || hasByPackage(type) || isWoven(type);
+            case JAR, BUNDLE -> (origin.equals(home) && !isKnownLibrary(type)) || mayHave(type) || isWoven(type);
             case DEPENDENCY -> isWoven(type);
         };
     }
@@ -68,7 +76,7 @@ public record Application(
      */
     public boolean weaves(ClassModel type) {
         Origin origin = index.origin(type.name());
-        return isWovenAsState(type) || origin.kind() == Kind.OWN || weavesByPackage(type) || weavesAtHome(type, origin);
+        return isWovenAsState(type) || origin.kind() == Kind.OWN || weavesAtHome(type, origin);
     }
 
     private boolean weavesAtHome(ClassModel type, Origin origin) {

@@ -88,8 +88,8 @@ public final class ClassIndex {
             return Origin.OWN;
         }
 
-        /** Returns whether the deprecated package rule selects classes of other jars and folders. */
-        default boolean selectsByPackage() {
+        /** Returns whether it is unknown which classes of other jars and folders are the application's. */
+        default boolean isApplicationUndeclared() {
             return false;
         }
     }
@@ -263,8 +263,8 @@ public final class ClassIndex {
         return type != null && type.isOfNamedLibrary() ? Origin.DEPENDENCY : found;
     }
 
-    boolean selectsByPackage() {
-        return library == null && files.selectsByPackage();
+    boolean isApplicationUndeclared() {
+        return library == null && files.isApplicationUndeclared();
     }
 
     /** Returns a class followed by its superclasses, up to the first that is missing or belongs to the platform. */

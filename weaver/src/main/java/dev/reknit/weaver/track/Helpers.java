@@ -132,7 +132,7 @@ final class Helpers {
     }
 
     private boolean isInApplicationPackages(String name) {
-        return applications.stream().anyMatch(each -> each.hasByPackage(name));
+        return applications.stream().anyMatch(each -> each.mayHave(name));
     }
 
     private static boolean isRewritten(byte[] classFile) {

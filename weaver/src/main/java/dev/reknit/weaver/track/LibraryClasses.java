@@ -13,19 +13,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which classes of a state belong to a library or to another module. They are not woven, so the runtime treats
  * them alike under the agent and after a build. Safe for use by several threads.
  *
- * <p>A class is woven as state for one of two reasons, and is otherwise a library class:
- *
- * <ul>
- *   <li>Its {@linkplain #isWovenByOrigin origin}, the module, jar or folder that it comes from.
- *   <li>The deprecated <i>package rule</i>, by which the agent selects the classes that share a package prefix with a
- *       checkpointed class.
- * </ul>
+ * <p>Whether a class is woven as state depends on its origin: the module, jar or folder that it comes from.
  */
 final class LibraryClasses {
     private final ClassIndex index;
@@ -33,9 +26,6 @@ final class LibraryClasses {
 
     /** The jars and folders that have classes with state or steps. */
     private final Set<Origin> homes = ConcurrentHashMap.newKeySet();
-
-    /** The applications of those classes, each with the package prefix that the package rule derives from the class. */
-    private final Set<Application> applications = ConcurrentHashMap.newKeySet();
 
     /** The answers of {@link #needsWeaving}. */
     private final Map<String, Boolean> needsWeavingByName = new ConcurrentHashMap<>();
@@ -47,9 +37,7 @@ final class LibraryClasses {
 
     /** Registers the jar or folder of a class with state or steps as belonging to the application. */
     void addApplication(String name) {
-        Application application = Application.of(index, name);
-        homes.add(application.home());
-        applications.add(application);
+        homes.add(index.origin(name));
     }
 
     /**
@@ -80,25 +68,11 @@ final class LibraryClasses {
 
     /**
      * Returns whether a class is neither declared as state, nor in the jar or folder of a checkpointed class. Such a
-     * class may still be woven, because it needs weaving or because of the package rule.
+     * class may still be woven, because it needs weaving.
      */
     boolean isOutsideApplication(ClassModel type) {
         Origin origin = index.origin(type.name());
         return origin.kind() != Origin.Kind.OWN && !homes.contains(origin);
-    }
-
-    /**
-     * Returns a pattern such as {@code com.acme.*} if a class is woven only because of the package rule; otherwise
-     * null. Messages suggest that pattern as the value of the agent's option {@code state}, which replaces the rule.
-     */
-    @Nullable
-    String packageRulePattern(ClassModel type) {
-        for (Application each : applications) {
-            if (each.weavesByPackage(type) && !isWovenByOrigin(type)) {
-                return "".equals(each.prefix()) ? type.binaryName() : each.prefix() + "*";
-            }
-        }
-        return null;
     }
 
     /**
@@ -110,19 +84,10 @@ final class LibraryClasses {
                 && isOutsideApplication(type)
                 && !type.isWoven()
                 && !type.name().startsWith("dev/reknit/")
-                && applications.stream().noneMatch(each -> each.weavesByPackage(type))
                 && !UnwovenClasses.mentionsReknit(Objects.requireNonNull(index.read(type.name())));
     }
 
     private boolean isToBeWoven(ClassModel type) {
-        return isWovenByOrigin(type) || isWovenOnlyByPackageRule(type);
-    }
-
-    private boolean isWovenOnlyByPackageRule(ClassModel type) {
-        return packageRulePattern(type) != null;
-    }
-
-    private boolean isWovenByOrigin(ClassModel type) {
         Origin origin = index.origin(type.name());
         if (Application.isWovenAsState(type)
                 || origin.kind() == Origin.Kind.OWN

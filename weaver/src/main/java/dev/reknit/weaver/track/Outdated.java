@@ -5,6 +5,7 @@ import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.fields.EphemeralSetting;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.check.state.UnwovenClasses;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -74,6 +75,10 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
     List<Failure> ofNewDurableClass(List<MethodModel> methods, Subtypes subtypes, boolean logsEffects) {
         List<Failure> found = outdatedParts(storableClasses(methods, subtypes));
         Set<String> exposed = AllowedClasses.exposed(type, methods, index, subtypes);
+        List<Failure> undeclared = undeclaredParts(exposed);
+        if (!undeclared.isEmpty()) {
+            return undeclared;
+        }
         List<Failure> unwoven = logsEffects ? wronglySavedLibraryParts(exposed) : List.of();
         found.addAll(unwoven);
         if (unwoven.stream().noneMatch(each -> each.severity() == Severity.ERROR)) {
@@ -140,6 +145,24 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
     }
 
     // ---- parts that stay unwoven
+
+    /** Returns an error if an unwoven part may be the application's, since a library's class is saved otherwise. */
+    private List<Failure> undeclaredParts(Set<String> stored) {
+        Application application = Application.of(index, type.name());
+        for (String each : stored) {
+            ClassModel part = index.find(each.replace('.', '/')).orElse(null);
+            if (part != null
+                    && (part.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) == 0
+                    && application.mayHave(part.name())
+                    && !index.origin(part.name()).equals(application.home())
+                    && isLibrary.test(part.name())) {
+                String pattern = "".equals(application.prefix()) ? each : application.prefix() + "*";
+                return List.of(error("has state of type " + each + " from another jar or folder; add the agent option"
+                        + " state=" + pattern + " if those classes are yours, or else state=none"));
+            }
+        }
+        return List.of();
+    }
 
     /**
      * Returns an error for each unwoven part that cannot be saved, and a warning for each that may be a library's,

@@ -107,8 +107,7 @@ final class SavedChoice {
                 fields,
                 allowlist,
                 mayWriteByReflection,
-                libraries.isOutsideApplication(type),
-                libraries.packageRulePattern(type)));
+                libraries.isOutsideApplication(type)));
     }
 
     /**

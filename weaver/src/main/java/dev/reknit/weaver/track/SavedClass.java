@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  *     otherwise null
  * @param reflects whether it is a durable class whose methods can reach a write by reflection
  * @param library whether it comes from outside the application, and is woven only because saving requires that
- * @param packageRulePattern the pattern of the package rule, if only that rule has the class woven; otherwise null
  */
 public record SavedClass(
         String name,
@@ -26,5 +25,4 @@ public record SavedClass(
         List<FieldModel> fields,
         @Nullable String allowlist,
         boolean reflects,
-        boolean library,
-        @Nullable String packageRulePattern) {}
+        boolean library) {}

@@ -1,7 +1,6 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.runtime.WeavingFormat;
-import dev.reknit.runtime.state.fields.PackageRule;
 import dev.reknit.weaver.check.state.Initializer;
 import dev.reknit.weaver.check.state.InputDerivedFields;
 import dev.reknit.weaver.check.state.TransientInitializers;
@@ -88,9 +87,6 @@ final class SavedMembers {
         }
         if (saved.library()) { // Verification does not treat the class as the application's own.
             addConstant(Marks.LIBRARY, "Z", 1);
-        }
-        if (saved.packageRulePattern() != null) { // An error of recovery suggests this value for the option "state".
-            addConstant(PackageRule.MARK, "Ljava/lang/String;", saved.packageRulePattern());
         }
     }
 

@@ -15,7 +15,6 @@ import dev.reknit.weaver.report.StateField;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +52,6 @@ public final class TrackingDecisions {
     private final Decisions decisions = new Decisions();
     /** Describes the decisions for the weave report. */
     private final TrackingExplanations explanations;
-    /** The package patterns of which {@link #packageRuleWarning} has already warned. */
-    private final Set<String> reportedPatterns = ConcurrentHashMap.newKeySet();
     /** The additional decisions for durable state: saved types, helpers and workflow classes. */
     private final Saving saving;
 
@@ -281,24 +278,6 @@ public final class TrackingDecisions {
      */
     public boolean mayBeMade(String name, Set<String> known) {
         return new LaterClass(index, scope, decisions).mayBeMade(name, known);
-    }
-
-    /** Returns a warning if a class is woven as state only because of its package, once for each pattern; else null. */
-    public @Nullable Problem packageRuleWarning(ClassModel type) {
-        String pattern = type.isInterface() ? null : ownedTypes.libraries().packageRulePattern(type);
-        if (pattern == null || !reportedPatterns.add(pattern)) {
-            return null;
-        }
-        return new Problem(
-                Severity.WARNING,
-                type.binaryName(),
-                "",
-                "Checkpointed",
-                null,
-                null,
-                "is woven as state only because of its package, which is deprecated; add the agent option state="
-                        + pattern + ", and one for each other package of yours",
-                WeaveCode.STATE_BY_PACKAGE);
     }
 
     /** Returns a clause that explains why a durable class was found not to be saveable. */

@@ -81,7 +81,7 @@ class ExactLedgerTest {
                                 .toList(),
                         () -> {});
             }
-            serve(url, new JdbcTemplate(database), List.of("exact", "on"));
+            serve(url, new JdbcTemplate(database), List.of("on", "on"));
             try (SharedNode node = new SharedNode(database)) {
                 check(TwoBookingNodes.get(node).findAll());
             }

@@ -28,7 +28,6 @@ public enum WeaveCode implements Condition {
     STATE_TRANSIENT_UNSET("transient fields are unset after recovery"),
     STATE_CLASS_UNWOVEN("class of the state is not woven"),
     STATE_MODULE_UNWOVEN("module of the state is not woven"),
-    STATE_BY_PACKAGE("class is woven as state because of its package"),
     STATE_MAY_BE_UNSAVEABLE("state may hold a value that cannot be saved"),
     STATE_LIBRARY_FIELD("field of a library cannot be rolled back or saved"),
     STATE_EMPTY("journaled class has no state"),

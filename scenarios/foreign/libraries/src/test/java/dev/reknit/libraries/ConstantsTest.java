@@ -111,7 +111,7 @@ class ConstantsTest {
                     List.of(
                             "reknit.store.default.type = jdbc",
                             "reknit.store.default.url = " + database.url(),
-                            "reknit.store.default.shared = exact"));
+                            "reknit.store.default.shared = on"));
             editedConstants_leaveTheStoredData();
         }
     }

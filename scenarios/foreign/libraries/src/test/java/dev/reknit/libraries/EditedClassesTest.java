@@ -246,7 +246,7 @@ class EditedClassesTest {
 
     /** A build indexes the module of the renamed class. In a nested jar, recovery searches beside its interface. */
     private Project refactored(Way way, int version) throws Exception {
-        Project project = new Project(way, folder).byPackage();
+        Project project = new Project(way, folder).undeclared().options("-Dreknit.agent.state=com.acme.*");
         return (way == Way.BUILD
                         ? project.module(EVENT).module(version(PAID, version))
                         : project.asBootJar().module(EVENT, version(PAID, version)))

@@ -1,6 +1,7 @@
 package dev.reknit.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.launcher.SlowExcept;
 import dev.reknit.libraries.Program.Way;
@@ -142,7 +143,7 @@ class PackagingTest {
         BOOT_JAR
     }
 
-    /** How the domain classes are selected: by {@code state}, by the package rule of the agent, or not at all. */
+    /** How the domain classes are selected: by {@code state}, by default, or by {@code state=none}. */
     enum Setting {
         STATE,
         DEFAULT,
@@ -175,6 +176,12 @@ class PackagingTest {
         String seed = String.valueOf(Long.getLong("reknit.seed", new Random().nextLong()));
         Project project = project(variant);
 
+        if (variant.setting == Setting.DEFAULT
+                && Set.of(Packaging.TWO_JARS, Packaging.BOOT_JAR).contains(variant.packaging)) {
+            assertThatThrownBy(() -> project.run(MAIN, seed)).hasMessageContaining("state=com.acme.*");
+            project.options("-Dreknit.agent.state=com.acme.*");
+        }
+
         List<String> live = project.run(MAIN, seed);
         List<String> recovered = project.run(MAIN);
 
@@ -198,10 +205,6 @@ class PackagingTest {
         if (variant.setting == Setting.STATE) {
             assertThat(live.get(0)).isEqualTo("112112112");
         }
-        boolean isByPackage = variant.setting == Setting.DEFAULT
-                && Set.of(Packaging.TWO_JARS, Packaging.BOOT_JAR).contains(variant.packaging);
-        assertThat(project.log().lines().filter(each -> each.contains("state=com.acme.*")))
-                .hasSize(isByPackage ? 1 : 0);
     }
 
     @Test
@@ -238,7 +241,7 @@ class PackagingTest {
                 .replace("VALUES", forEachPart("+ part#.get()"));
         Project project = new Project(variant.way(), folder).unverified().options("-Dreknit.agent.report=report.txt");
         if (variant.setting != Setting.NONE) {
-            project.byPackage();
+            project.undeclared();
         }
         if (variant.packaging == Packaging.BOOT_JAR) {
             project.asBootJar();

@@ -55,7 +55,7 @@ final class Project {
     private String settings = "";
     private String log = "";
     private boolean isVerified = true;
-    private boolean isByPackage;
+    private boolean isUndeclared;
     private boolean isBootJar;
     private String report = "";
 
@@ -82,9 +82,9 @@ final class Project {
         return this;
     }
 
-    /** Gives the agent no option {@code state} unless a module declares it, so that the package rule applies. */
-    Project byPackage() {
-        isByPackage = true;
+    /** Gives the agent no option {@code state} unless a module declares it. */
+    Project undeclared() {
+        isUndeclared = true;
         return this;
     }
 
@@ -223,7 +223,7 @@ final class Project {
         }
         if (way == Way.AGENT) {
             jvm.options("-javaagent:" + System.getProperty("reknit.libraries.agent") + "="
-                    + (declared.isEmpty() && !isByPackage ? "state=none" : String.join(",", declared)));
+                    + (declared.isEmpty() && !isUndeclared ? "state=none" : String.join(",", declared)));
         }
         Path out = folder.resolve("out.txt");
         Path err = folder.resolve("err.txt");

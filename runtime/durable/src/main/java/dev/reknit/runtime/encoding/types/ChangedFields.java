@@ -144,13 +144,7 @@ public final class ChangedFields {
             Shape.Field field = mapping.stored().get(each);
             Field unsavedField = ResolvedClass.of(type).unsaved(field);
             in.at = offsets[each];
-            // A transient field was saved while its class was unwoven. If only the agent's rule for packages has
-            // changed that, the user has not asked to drop the value, so losing one is an error.
-            if (unsavedField != null && UnsavedFields.isAssumedTransient(unsavedField)) {
-                if (!UnsavedFields.isDefault(unsavedField, in.boxed(field.letter()))) {
-                    throw UnsavedFields.undeclared(unsavedField);
-                }
-            } else if (unsavedField == null || DeclaredField.role(unsavedField) != FieldRole.EPHEMERAL) {
+            if (unsavedField == null || DeclaredField.role(unsavedField) != FieldRole.EPHEMERAL) {
                 values.add(in.boxed(field.letter()));
                 fields.add(new UnknownFields.Kept(declaringClassName(field), field));
             }

@@ -39,7 +39,7 @@ public final class FieldDifferences {
                         Effect.UNREAD,
                         type.descriptor.name() + '.' + name,
                         "To erase the value, keep the field as @Ephemeral until each object has been saved again."));
-            } else if (!UnsavedFields.isAssumedTransient(unsaved)) {
+            } else {
                 to.accept(new Difference(
                         Effect.UNREAD,
                         type.descriptor.name() + '.' + name,

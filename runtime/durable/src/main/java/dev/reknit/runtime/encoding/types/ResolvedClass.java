@@ -118,8 +118,7 @@ public final class ResolvedClass {
                 .mapToObj(descriptor.fields()::get)
                 .filter(each -> {
                     Field now = unsaved(each);
-                    return now == null
-                            || !(new DeclaredField(now).isEphemeral() || UnsavedFields.isAssumedTransient(now));
+                    return now == null || !new DeclaredField(now).isEphemeral();
                 })
                 .map(Shape.Field::name)
                 .toList();

@@ -1,15 +1,11 @@
 package dev.reknit.runtime.encoding.types;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Shape;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.state.CapturableTypes;
-import dev.reknit.runtime.state.fields.DeclaredField;
-import dev.reknit.runtime.state.fields.FieldRole;
-import dev.reknit.runtime.state.fields.PackageRule;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -61,25 +57,6 @@ public final class UnsavedFields {
                     .forEach(each -> found.put(field, each));
         }
         return found;
-    }
-
-    /**
-     * Returns whether a transient field is unsaved only because the agent has woven its class by the
-     * {@link PackageRule}, without the user asking for that. Such a class has the constant {@link PackageRule#MARK}.
-     */
-    static boolean isAssumedTransient(Field field) {
-        return DeclaredField.role(field) == FieldRole.TRANSIENT
-                && constant(field.getDeclaringClass(), PackageRule.MARK) != null;
-    }
-
-    /** Creates the failure for a stored value of an {@linkplain #isAssumedTransient assumed} field. */
-    static StateReadException undeclared(Field field) {
-        Class<?> type = field.getDeclaringClass();
-        return new StateReadException(
-                "The saved state has a value for the transient field " + type.getName() + '.' + field.getName()
-                        + ", whose class the agent weaves because of its package. To recover the value, add the agent option exclude="
-                        + type.getName() + ", or state=none for all such classes. If the field is not state, add state="
-                        + constant(type, PackageRule.MARK) + ", or mark it @Ephemeral to erase the value.");
     }
 
     /** Returns the fields that were not stored, and that may have an initializer which recovery does not run. */

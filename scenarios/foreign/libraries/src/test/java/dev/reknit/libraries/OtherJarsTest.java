@@ -13,12 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Projects of several jars that do not set {@code state}. The agent then applies the deprecated <i>package rule</i>: it
- * weaves the classes of other jars as state because of their package.
- */
+/** Projects whose state has classes of other jars or modules. */
 @Tag("integration")
-class PackageRuleTest {
+class OtherJarsTest {
     private static final String MAIN = "com.acme.app.Site";
     private static final String USER = """
             package com.acme.domain;
@@ -53,19 +50,15 @@ class PackageRuleTest {
     void storedTransientValue_isRejectedUntilAnOptionDecides() throws Exception {
         EarlierStoresTest.unpack("5b2a88de-transient", folder);
         Project project =
-                new Project(Way.AGENT, folder).byPackage().module(USER).module(SITE);
+                new Project(Way.AGENT, folder).undeclared().module(USER).module(SITE);
 
         assertThatThrownBy(() -> project.run(MAIN))
-                .hasMessageContainingAll(
-                        "User.password", "exclude=com.acme.domain.User", "state=none", "state=com.acme.*")
+                .hasMessageContainingAll("com.acme.domain.User", "state=none", "state=com.acme.*")
                 .hasMessageNotContaining("secret");
         assertThat(project.options("-Dreknit.agent.state=none").run(MAIN)).containsExactly("1 secret");
         if (Boolean.getBoolean("reknit.slow")) {
             assertThat(project.options("-Dreknit.agent.state=com.acme.*").run(MAIN))
                     .containsExactly("1 null");
-            assertThat(project.options("-Dreknit.agent.exclude=com.acme.domain.User")
-                            .run(MAIN))
-                    .containsExactly("1 secret");
         }
     }
 
@@ -88,12 +81,11 @@ class PackageRuleTest {
         return Boolean.getBoolean("reknit.slow") ? Stream.of(Way.values()) : Stream.of(Way.AGENT);
     }
 
-    /** A build has no package rule, and needs {@code state}. */
     private Project site(Way way, String user) throws Exception {
         return new Project(way, folder)
-                .byPackage()
+                .undeclared()
                 .unverified()
-                .module(way == Way.BUILD, user)
+                .module(true, user)
                 .module(SITE);
     }
 
@@ -115,7 +107,7 @@ class PackageRuleTest {
             }
             """;
         Project project =
-                new Project(Way.AGENT, folder).byPackage().module(base, store).module("""
+                new Project(Way.AGENT, folder).undeclared().module(base, store).module("""
             package com.acme.app;
             public class Site {
                 private final org.library.Store store = new org.library.Store();
