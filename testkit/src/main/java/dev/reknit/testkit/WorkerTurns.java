@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class WorkerTurns {
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** The patience with a party that seems to run, in samples. Unlike real time, these stop while the JVM pauses. */
-    private static final int PATIENCE = 2_500;
+    /** The timeout with a party that seems to run, in samples. Unlike real time, these stop while the JVM pauses. */
+    private static final int MAX_WAIT = 2_500;
 
     /** The reason for moving the time. Among equal goals, the earlier constant has its turn first. */
     enum Move {
@@ -63,7 +63,7 @@ final class WorkerTurns {
         /** Whether it has ever waited for workers, and so is the caller of blocking calls. */
         boolean blocks;
 
-        int patience = PATIENCE;
+        int timeout = MAX_WAIT;
 
         boolean waits() {
             return move != null || awaited != null;
@@ -76,13 +76,13 @@ final class WorkerTurns {
 
         boolean runs() {
             if (!waits()) {
-                return patience > 0;
+                return timeout > 0;
             }
             return (awaited != null && awaited.isDone())
                     || (move != Move.ADVANCE && thread != null && thread.isInterrupted());
         }
 
-        /** Returns the patience that one sample costs: the more, the likelier the party is blocked. */
+        /** Returns the timeout that one sample costs: the more, the likelier the party is blocked. */
         int sample() {
             if (thread == null) {
                 return 5;
@@ -100,7 +100,7 @@ final class WorkerTurns {
         Party worker = new Party();
         synchronized (this) {
             Party starter = join();
-            starter.patience = PATIENCE;
+            starter.timeout = MAX_WAIT;
             worker.caller = starter.caller;
             worker.caller.workers++;
             parties.add(worker);
@@ -109,7 +109,7 @@ final class WorkerTurns {
         return () -> {
             synchronized (this) {
                 worker.thread = Thread.currentThread();
-                worker.patience = PATIENCE;
+                worker.timeout = MAX_WAIT;
             }
             try {
                 task.run();
@@ -177,10 +177,10 @@ final class WorkerTurns {
                     samples++;
                     parties.stream()
                             .filter(each -> !each.waits() && each.runs())
-                            .forEach(each -> each.patience -= each.sample());
+                            .forEach(each -> each.timeout -= each.sample());
                 }
-                // A caller that makes calls without end renews its patience, so the wait has a limit of its own.
-                boolean mayMove = isFirst && (samples > PATIENCE || !isAnyRunning());
+                // A caller that makes calls without end renews its timeout, so the wait has a limit of its own.
+                boolean mayMove = isFirst && (samples > MAX_WAIT || !isAnyRunning());
                 boolean ends = own.runs();
                 if (mayMove || ends) {
                     resume(own);
@@ -213,7 +213,7 @@ final class WorkerTurns {
         Party own = find();
         for (Party each : parties) {
             if (own == null || each.caller != own.caller) {
-                each.patience = 0;
+                each.timeout = 0;
             }
         }
     }
@@ -221,7 +221,7 @@ final class WorkerTurns {
     private synchronized void resume(Party own) {
         own.move = null;
         own.awaited = null;
-        own.patience = PATIENCE;
+        own.timeout = MAX_WAIT;
         removeIfIdle(own);
     }
 

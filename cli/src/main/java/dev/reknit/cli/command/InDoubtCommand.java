@@ -103,7 +103,7 @@ public final class InDoubtCommand implements Callable<Integer> {
     private static List<TransactionRecord> inDoubt(Store store) {
         LogIndex index = new LogIndex();
         store.read(store.first(), index);
-        return index.units().inDoubt();
+        return index.transactions().inDoubt();
     }
 
     private void end(Answer known, PrintWriter out) throws IOException {
@@ -116,7 +116,7 @@ public final class InDoubtCommand implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new CannotException("Nothing with the id " + id + " is in doubt there."));
             TransactionRecord end = doubt.as(known.kept != null ? Kind.FINISHED : Kind.DROPPED);
-            long _ = store.append(RecordType.UNIT, end::write, Durability.SYNC);
+            long _ = store.append(RecordType.TRANSACTION, end::write, Durability.SYNC);
             if (!json) {
                 out.println(Texts.plain(doubt.method()) + (known.kept != null ? " is committed." : " is rolled back."));
             }

@@ -117,12 +117,12 @@ final class ConsoleObject {
         } else if (event instanceof LogEvent.Call call) {
             entry = call(call.time(), Objects.toString(call.method(), "(a call)"), call.arguments())
                     .with("remark", call.mark() == null ? "command" : "rolled back");
-        } else if (event instanceof LogEvent.Unit atomic) {
-            TransactionRecord unit = atomic.unit();
-            entry = call(Instant.ofEpochMilli(unit.millis()), unit.method(), null)
+        } else if (event instanceof LogEvent.Transaction atomic) {
+            TransactionRecord transaction = atomic.transaction();
+            entry = call(Instant.ofEpochMilli(transaction.millis()), transaction.method(), null)
                     .with(
                             "remark",
-                            switch (unit.kind()) {
+                            switch (transaction.kind()) {
                                 case DECIDED, FINISHED -> "atomic";
                                 case PREPARED -> "prepared";
                                 case DROPPED -> "rolled back";

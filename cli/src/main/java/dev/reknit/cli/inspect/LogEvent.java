@@ -87,10 +87,10 @@ public sealed interface LogEvent {
     /**
      * A step or the outcome of a transaction.
      *
-     * @param unit the record, with the method, the time and the participating stores
+     * @param transaction the record, with the method, the time and the participating stores
      * @param objects the objects that it changed in this store, as far as the remaining records show
      */
-    record Unit(long position, TransactionRecord unit, List<Changed> objects) implements LogEvent {
+    record Transaction(long position, TransactionRecord transaction, List<Changed> objects) implements LogEvent {
         @Override
         public @Nullable Identity object() {
             return null;

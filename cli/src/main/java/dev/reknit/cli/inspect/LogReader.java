@@ -77,7 +77,7 @@ public final class LogReader implements RecordReader {
             case JournalRecord.Run run -> run(run, isShown);
             case JournalRecord.CheckpointPart part -> states.readPart(part);
             case JournalRecord.Commit redo -> commit(position, redo.commit(), isShown);
-            case JournalRecord.Unit outcome -> unit(position, outcome.unit(), isShown);
+            case JournalRecord.Transaction outcome -> transaction(position, outcome.transaction(), isShown);
             case JournalRecord _ when !isShown -> {}
             case JournalRecord.Call call -> events.accept(call(call));
             case JournalRecord.Abort abort ->
@@ -131,16 +131,16 @@ public final class LogReader implements RecordReader {
         return arguments(classes, stored.method(), bytes(stored.values()), Map.of());
     }
 
-    private void unit(long position, TransactionRecord unit, boolean isShown) {
+    private void transaction(long position, TransactionRecord transaction, boolean isShown) {
         List<LogEvent.Changed> objects = new ArrayList<>();
-        for (TransactionRecord.Part each : unit.parts()) {
+        for (TransactionRecord.Part each : transaction.parts()) {
             objects.add(
-                    unit.kind().isKept()
+                    transaction.kind().isKept()
                             ? states.applyParts(each.object(), each.position(), isShown)
                             : states.unread(each.object()));
         }
         if (isShown) {
-            events.accept(new LogEvent.Unit(position, unit, objects));
+            events.accept(new LogEvent.Transaction(position, transaction, objects));
         }
     }
 

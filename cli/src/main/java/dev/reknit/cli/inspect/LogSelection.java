@@ -63,8 +63,8 @@ public final class LogSelection {
     }
 
     private boolean isAboutThem(JournalRecord record) {
-        if (record instanceof JournalRecord.Unit outcome) {
-            return outcome.unit().parts().stream().anyMatch(each -> isOfThem(each.object()));
+        if (record instanceof JournalRecord.Transaction outcome) {
+            return outcome.transaction().parts().stream().anyMatch(each -> isOfThem(each.object()));
         }
         if (record instanceof JournalRecord.Commit redo) {
             List<CommitRecord.Section> sections = redo.commit().sections();

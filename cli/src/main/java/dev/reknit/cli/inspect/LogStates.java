@@ -66,7 +66,7 @@ final class LogStates {
             return;
         }
         unfinished.remove(object);
-        if (!record.part().ofUnit() && inventory.mark(record.position()) == null) {
+        if (!record.part().ofTransaction() && inventory.mark(record.position()) == null) {
             apply(whole, false);
         } else {
             undecided.put(object, whole);

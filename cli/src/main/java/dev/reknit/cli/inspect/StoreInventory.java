@@ -90,12 +90,12 @@ public final class StoreInventory {
             }
         } else if (record instanceof JournalRecord.Abort abort) {
             marks.put(abort.target(), abort.position());
-        } else if (record instanceof JournalRecord.Unit outcome) {
-            TransactionRecord unit = outcome.unit();
-            if (unit.kind() == TransactionRecord.Kind.PREPARED) {
-                inDoubt.put(unit.id(), unit);
+        } else if (record instanceof JournalRecord.Transaction outcome) {
+            TransactionRecord transaction = outcome.transaction();
+            if (transaction.kind() == TransactionRecord.Kind.PREPARED) {
+                inDoubt.put(transaction.id(), transaction);
             } else {
-                inDoubt.remove(unit.id());
+                inDoubt.remove(transaction.id());
             }
         }
     }
@@ -241,12 +241,13 @@ public final class StoreInventory {
 
     /** Reports the atomic calls on the given objects whose outcome is not recorded in this store. */
     public void reportDoubts(List<StoredObject> objects, PrintWriter to) {
-        for (TransactionRecord unit : inDoubt.values()) {
-            List<Identity> changed =
-                    unit.parts().stream().map(each -> identity(each.object())).toList();
+        for (TransactionRecord transaction : inDoubt.values()) {
+            List<Identity> changed = transaction.parts().stream()
+                    .map(each -> identity(each.object()))
+                    .toList();
             objects.stream()
                     .filter(each -> changed.contains(each.identity()))
-                    .forEach(each -> to.println(each + ": " + Texts.plain(unit.method())
+                    .forEach(each -> to.println(each + ": " + Texts.plain(transaction.method())
                             + " is in doubt, and not included. See: reknit in-doubt"));
         }
     }

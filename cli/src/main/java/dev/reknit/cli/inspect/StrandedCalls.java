@@ -32,7 +32,8 @@ public record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
             if (event instanceof LogEvent.Call call && call.mark() == null
                     || event instanceof LogEvent.Removal
                     || event instanceof LogEvent.Commit commit && commit.method() != null
-                    || event instanceof LogEvent.Unit unit && unit.unit().kind().isKept()) {
+                    || event instanceof LogEvent.Transaction transaction
+                            && transaction.transaction().kind().isKept()) {
                 calls[0]++;
             }
             if (!(event instanceof LogEvent.Run)) {

@@ -21,13 +21,17 @@ public final class LogJson {
             map.put("runMillis", run.millis());
             return map;
         }
-        if (event instanceof LogEvent.Unit unit) {
+        if (event instanceof LogEvent.Transaction transaction) {
             map.put("type", "atomic");
-            map.put("time", Instant.ofEpochMilli(unit.unit().millis()).toString());
-            map.put("method", unit.unit().method());
-            map.put("state", unit.unit().kind().name().toLowerCase(Locale.ROOT));
-            map.put("stores", unit.unit().stores());
-            map.put("objects", unit.objects().stream().map(LogJson::object).toList());
+            map.put(
+                    "time",
+                    Instant.ofEpochMilli(transaction.transaction().millis()).toString());
+            map.put("method", transaction.transaction().method());
+            map.put("state", transaction.transaction().kind().name().toLowerCase(Locale.ROOT));
+            map.put("stores", transaction.transaction().stores());
+            map.put(
+                    "objects",
+                    transaction.objects().stream().map(LogJson::object).toList());
             return map;
         }
         if (event instanceof LogEvent.Commit commit) {

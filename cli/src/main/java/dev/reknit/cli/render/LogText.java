@@ -44,15 +44,15 @@ public final class LogText {
         String position = Long.toString(event.position());
         String time = switch (event) {
             case LogEvent.Call call -> TIME.format(call.time());
-            case LogEvent.Unit unit ->
-                TIME.format(Instant.ofEpochMilli(unit.unit().millis()));
+            case LogEvent.Transaction transaction ->
+                TIME.format(Instant.ofEpochMilli(transaction.transaction().millis()));
             case LogEvent.Commit commit -> TIME.format(commit.time());
             case LogEvent.Abort _, LogEvent.Removal _, LogEvent.Run _ -> NO_TIME;
         };
         out.println(" ".repeat(digits - position.length()) + position + "  " + time + "  " + text(event));
         List<LogEvent.Changed> objects = event instanceof LogEvent.Commit commit
                 ? commit.objects()
-                : event instanceof LogEvent.Unit unit ? unit.objects() : List.of();
+                : event instanceof LogEvent.Transaction transaction ? transaction.objects() : List.of();
         for (LogEvent.Changed each : objects) {
             print(each, " ".repeat(digits + 4) + (objects.size() > 1 ? Texts.object(each.identity()) + " " : ""));
         }
@@ -87,7 +87,7 @@ public final class LogText {
         return switch (event) {
             case LogEvent.Removal removal -> object(removal) + " is removed";
             case LogEvent.Run run -> text(run);
-            case LogEvent.Unit unit -> text(unit);
+            case LogEvent.Transaction transaction -> text(transaction);
             case LogEvent.Commit commit ->
                 names(commit.objects()) + " "
                         + (commit.method() == null ? "(no journaled call)" : Texts.plain(commit.method()))
@@ -109,12 +109,12 @@ public final class LogText {
         return object(call) + " " + method + version + arguments + mark;
     }
 
-    private static String text(LogEvent.Unit event) {
-        TransactionRecord unit = event.unit();
-        String stores = String.join(", ", unit.stores());
+    private static String text(LogEvent.Transaction event) {
+        TransactionRecord transaction = event.transaction();
+        String stores = String.join(", ", transaction.stores());
         String objects = names(event.objects());
-        return "atomic " + Texts.plain(unit.method()) + ": " + objects
-                + switch (unit.kind()) {
+        return "atomic " + Texts.plain(transaction.method()) + ": " + objects
+                + switch (transaction.kind()) {
                     case DECIDED -> stores.isEmpty() ? "" : "; and objects in " + stores;
                     case PREPARED -> "  prepared; store " + stores + " decides";
                     case FINISHED -> "  committed, as store " + stores + " has decided";

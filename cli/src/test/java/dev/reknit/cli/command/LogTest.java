@@ -105,7 +105,7 @@ class LogTest {
                 "Bank.transfer(OrderBook,OrderBook)",
                 List.of(),
                 List.of(new TransactionRecord.Part(2, 16), new TransactionRecord.Part(99, 18)));
-        append(new RecordMaker(RecordType.UNIT, unit::write));
+        append(new RecordMaker(RecordType.TRANSACTION, unit::write));
         assertThat(Shelf.run("log", folder, "OrderBook", "main").out())
                 .endsWith("  atomic Bank.transfer(OrderBook,OrderBook): com.acme.OrderBook \"main\", object 99\n");
         assertThat(Shelf.run("log", folder, "--last", "1", "--json").out())

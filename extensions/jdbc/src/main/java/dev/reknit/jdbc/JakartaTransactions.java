@@ -275,7 +275,9 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
                     return own.connection(source, opener);
                 }
                 if (unit == null || unit.outer() instanceof ManagedTransaction) {
-                    return opener.open(); // If there is a unit, the application has suspended the unit's transaction.
+                    return opener
+                            .open(); // If there is an object transaction, the application has suspended the database
+                    // transaction.
                 }
                 if (status != Status.STATUS_NO_TRANSACTION) {
                     throw foreign();

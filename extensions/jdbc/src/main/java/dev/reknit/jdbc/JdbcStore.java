@@ -26,7 +26,7 @@ public final class JdbcStore {
 
     /** Opens or creates a store with a lease of 10 seconds and a timeout of 30 seconds. */
     public static Store open(DataSource dataSource, String name, FolderStoreSettings settings) {
-        return open(dataSource, name, settings, Durations.LEASE, Durations.PATIENCE);
+        return open(dataSource, name, settings, Durations.LEASE, Durations.MAX_WAIT);
     }
 
     /**
@@ -50,7 +50,7 @@ public final class JdbcStore {
 
     /** Connects to a database of the application, without keeping a connection. */
     static Database connect(DataSource dataSource) {
-        return connect(Connections.borrowed(dataSource), Durations.PATIENCE.toMillis());
+        return connect(Connections.borrowed(dataSource), Durations.MAX_WAIT.toMillis());
     }
 
     private static Database connect(Connections connections, long timeoutMillis) {
@@ -65,7 +65,7 @@ public final class JdbcStore {
         return Database.of(
                         Connections.own(connector),
                         connector.place(),
-                        Durations.PATIENCE.toMillis(),
+                        Durations.MAX_WAIT.toMillis(),
                         driver.getClass().getClassLoader())
                 .connect();
     }

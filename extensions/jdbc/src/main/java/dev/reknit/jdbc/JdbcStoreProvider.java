@@ -94,7 +94,7 @@ public final class JdbcStoreProvider implements StoreProvider {
     }
 
     private static Database connect(StoreSettings settings, long leaseMillis) {
-        long timeout = millis(settings, TIMEOUT, Durations.PATIENCE);
+        long timeout = millis(settings, TIMEOUT, Durations.MAX_WAIT);
         return ConnectionSettings.of(settings)
                 .database(timeout)
                 .forLease(leaseMillis)

@@ -31,8 +31,8 @@ final class Offloading {
     /** The worker threads of this method alone. The pool is bounded, because no waiting caller limits the attempts. */
     private final WorkerPool threads = new WorkerPool(
             "reknit-attempt-",
-            WorkerPool.most(),
-            WorkerPool.most(),
+            WorkerPool.maxThreads(),
+            WorkerPool.maxThreads(),
             count -> Environment.system().publish(new Event.ThreadsExhausted(count)));
 
     Offloading(Method method, BeanManager beans) {

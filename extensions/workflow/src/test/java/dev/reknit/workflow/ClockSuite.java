@@ -20,7 +20,7 @@ public abstract class ClockSuite extends StoreFixture {
         WorkflowRun sleeper = Workflows.start(() -> family.quote("sleeper", 30));
         long due = parked("quote", sleeper.key()).due();
         WorkflowRun before = Workflows.start(() -> family.quote("before", 0));
-        before.await(PATIENCE);
+        before.await(MAX_WAIT);
         shift(DAY);
         until(() -> store.find("quote", before.key()) == null);
         store.setPaused(true);
@@ -29,9 +29,9 @@ public abstract class ClockSuite extends StoreFixture {
         shift(DAY.negated());
         store.setPaused(false);
 
-        assertThat(ahead.await(PATIENCE)).isEqualTo(new Family.Quote("ahead", 0));
+        assertThat(ahead.await(MAX_WAIT)).isEqualTo(new Family.Quote("ahead", 0));
         WorkflowRun after = Workflows.start(() -> family.quote("after", 0));
-        after.await(PATIENCE);
+        after.await(MAX_WAIT);
         shift(Duration.ofMinutes(1));
         until(() -> store.find("quote", after.key()) == null);
         assertThat(store.find("quote", sleeper.key()).due()).isEqualTo(due);

@@ -119,7 +119,7 @@ public abstract class CollectorKillSuite {
     }
 
     private String readLine() throws InterruptedException {
-        String line = output.poll(StoreFixture.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        String line = output.poll(StoreFixture.MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(line).as("progress after %d events", stepKeys.size()).isNotNull();
         String[] words = line.split(" ", -1);
         if (line.startsWith("> send ")) {

@@ -27,7 +27,7 @@ public abstract class ConcurrentSendersSuite extends StoreFixture {
         Workflows.send("sum", "k", "number", -1);
 
         long sum = IntStream.range(0, messages).asLongStream().reduce(0, (before, each) -> 31 * before + each);
-        assertThat(run.await(PATIENCE)).isEqualTo(new Total(messages, sum));
+        assertThat(run.await(MAX_WAIT)).isEqualTo(new Total(messages, sum));
     }
 
     @Test
@@ -45,6 +45,6 @@ public abstract class ConcurrentSendersSuite extends StoreFixture {
             }
             return sum;
         };
-        assertThat(Workflows.start(this::run).await(PATIENCE)).isEqualTo(children + children / 10);
+        assertThat(Workflows.start(this::run).await(MAX_WAIT)).isEqualTo(children + children / 10);
     }
 }

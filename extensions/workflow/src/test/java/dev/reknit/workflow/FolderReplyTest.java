@@ -50,7 +50,7 @@ class FolderReplyTest extends StoreFixture {
         WorkflowRun run = doubler();
         List<CompletableFuture<Optional<Integer>>> replies = IntStream.range(0, 12)
                 .map(each -> 1 + each / 2)
-                .mapToObj(each -> inThread(() -> run.ask("number", each, "id" + each, int.class, PATIENCE)))
+                .mapToObj(each -> inThread(() -> run.ask("number", each, "id" + each, int.class, MAX_WAIT)))
                 .toList();
         assertThat(replies)
                 .map(each -> each.join().orElseThrow())
@@ -70,7 +70,7 @@ class FolderReplyTest extends StoreFixture {
     void reply_takesOneMoreCommitThanAMessage() {
         WorkflowRun run = doubler();
         long ofMessage = commits(() -> Workflows.send("script", "k", "number", 0));
-        assertThat(commits(() -> run.ask("number", 1, "id", int.class, PATIENCE)))
+        assertThat(commits(() -> run.ask("number", 1, "id", int.class, MAX_WAIT)))
                 .isEqualTo(ofMessage + 1);
     }
 

@@ -34,11 +34,11 @@ public abstract class MessageSuite extends DeskFixture {
         outage(Duration.ofHours(3));
         resume();
 
-        assertThat(find("offer", "late").await(PATIENCE)).isEqualTo("expired");
-        assertThat(find("offer", "valid").await(PATIENCE)).isEqualTo("accepted");
+        assertThat(find("offer", "late").await(MAX_WAIT)).isEqualTo("expired");
+        assertThat(find("offer", "valid").await(MAX_WAIT)).isEqualTo("accepted");
         assertThat(parked("remind", "k").due()).isEqualTo(due.toEpochMilli() + 1);
         advance(Duration.ofHours(2).plusSeconds(1));
-        assertThat((Instant) find("remind", "k").await(PATIENCE)).isAfterOrEqualTo(due);
+        assertThat((Instant) find("remind", "k").await(MAX_WAIT)).isAfterOrEqualTo(due);
     }
 
     @Test
@@ -78,7 +78,7 @@ public abstract class MessageSuite extends DeskFixture {
         Workflows.send("approve", "other", "approval", new Desk.Approval("bob", 1));
         assertThat(Workflows.send("approve", "k", "approval", ANN)).isEqualTo(Delivery.ACCEPTED);
 
-        assertThat(find("approve", "k").await(PATIENCE)).isEqualTo("ann");
+        assertThat(find("approve", "k").await(MAX_WAIT)).isEqualTo("ann");
         assertThat(Workflows.send("approve", "k", "approval", ANN)).isEqualTo(Delivery.RUN_ENDED);
     }
 
@@ -103,7 +103,7 @@ public abstract class MessageSuite extends DeskFixture {
                 .map(key -> inThread(() -> {
                     WorkflowRun run = Workflows.start(() -> desk.collect(key, numbers.size()));
                     numbers.forEach(each -> Workflows.send("collect", key, "number", each));
-                    return run.await(PATIENCE);
+                    return run.await(MAX_WAIT);
                 }))
                 .toList();
         assertThat(runs).map(CompletableFuture::join).containsOnly(numbers);
@@ -123,9 +123,9 @@ public abstract class MessageSuite extends DeskFixture {
         Workflows.send("collect", "k", "number", 7);
         resume();
 
-        assertThat(find("collect", "k").await(PATIENCE)).isEqualTo(List.of(-1, 7));
-        assertThat(find("approve", "in time").await(PATIENCE)).isEqualTo("ann");
-        assertThatThrownBy(() -> find("approve", "never").await(PATIENCE)).hasMessage("No value present");
+        assertThat(find("collect", "k").await(MAX_WAIT)).isEqualTo(List.of(-1, 7));
+        assertThat(find("approve", "in time").await(MAX_WAIT)).isEqualTo("ann");
+        assertThatThrownBy(() -> find("approve", "never").await(MAX_WAIT)).hasMessage("No value present");
         assertThat(desk.calls).containsOnlyOnce("release never");
     }
 
@@ -142,7 +142,7 @@ public abstract class MessageSuite extends DeskFixture {
         advance(Duration.ofHours(1));
         resume();
 
-        assertThat(find("bids", "k").await(PATIENCE)).isEqualTo(List.of(1, 2));
+        assertThat(find("bids", "k").await(MAX_WAIT)).isEqualTo(List.of(1, 2));
     }
 
     @Test
@@ -164,12 +164,12 @@ public abstract class MessageSuite extends DeskFixture {
         WorkflowRun run = Workflows.start(() -> desk.answer("k", Desk.HOUR));
         parked("answer", "k");
         advance(Duration.ofHours(2));
-        assertThatThrownBy(() -> run.await(PATIENCE)).hasMessage("No value present");
+        assertThatThrownBy(() -> run.await(MAX_WAIT)).hasMessage("No value present");
 
         assertThat(Workflows.send("answer", "k", "number", 7)).isEqualTo(Delivery.RUN_ENDED);
         run.retry();
 
-        assertThat(run.await(PATIENCE)).isEqualTo(7);
+        assertThat(run.await(MAX_WAIT)).isEqualTo(7);
     }
 
     @Test
@@ -190,7 +190,7 @@ public abstract class MessageSuite extends DeskFixture {
             assertThat(inThread(() -> parked("collect", "k")).join().reason()).isEqualTo("message number");
         });
 
-        assertThat(run.await(PATIENCE)).isEqualTo(List.of(2, 4));
+        assertThat(run.await(MAX_WAIT)).isEqualTo(List.of(2, 4));
     }
 
     @Test
@@ -202,7 +202,7 @@ public abstract class MessageSuite extends DeskFixture {
         until(() -> kinds("script", "k").contains("AWAIT"));
         Workflows.send("script", "k", "word", "hello");
         advance(Duration.ofDays(301));
-        assertThat(run.await(PATIENCE)).isEqualTo("hello");
+        assertThat(run.await(MAX_WAIT)).isEqualTo("hello");
     }
 
     @Test

@@ -74,7 +74,7 @@ public abstract class OperationSuite extends DeskFixture {
         assertThat(store.purge(10)).isZero();
         address.set(" ann ");
         run.retry();
-        assertThat(run.await(PATIENCE)).isEqualTo("ann");
+        assertThat(run.await(MAX_WAIT)).isEqualTo("ann");
     }
 
     @Test
@@ -177,7 +177,7 @@ public abstract class OperationSuite extends DeskFixture {
         WorkflowRun second = Workflows.start(() -> desk.approve("k"));
         Workflows.send("approve", "k", "approval", new Desk.Approval("ann", 1));
 
-        assertThat(second.await(PATIENCE)).isEqualTo("ann");
+        assertThat(second.await(MAX_WAIT)).isEqualTo("ann");
         assertThat(desk.calls).containsExactly("reserve k", "release k", "reserve k");
     }
 
@@ -215,7 +215,7 @@ public abstract class OperationSuite extends DeskFixture {
 
         run.cancel();
         advance(Duration.ofSeconds(1));
-        assertThatThrownBy(() -> run.await(PATIENCE)).hasMessageContaining("was cancelled");
+        assertThatThrownBy(() -> run.await(MAX_WAIT)).hasMessageContaining("was cancelled");
         assertThat(script.calls).containsExactly("act", "revert stopped");
         assertThat(Workflows.isCancelled()).isFalse();
     }
@@ -232,12 +232,12 @@ public abstract class OperationSuite extends DeskFixture {
         resume();
         try {
             until(() -> store.list(null, RunState.RUNNING, "", "", 99).size() == 32 + 2);
-            assertThat(Workflows.start(this::run).await(PATIENCE)).isNull();
+            assertThat(Workflows.start(this::run).await(MAX_WAIT)).isNull();
             assertThat(store.list("narrow", RunState.WAITING, "", "", 99)).hasSize(6);
         } finally {
             end.complete("done");
         }
-        assertThat(backlog).map(each -> each.await(PATIENCE)).containsOnly("done");
+        assertThat(backlog).map(each -> each.await(MAX_WAIT)).containsOnly("done");
         assertThat(events.of(Event.PolicyWithoutEffect.class))
                 .as("warnings about the key")
                 .isEmpty();
@@ -256,7 +256,7 @@ public abstract class OperationSuite extends DeskFixture {
         environment.configuration().remove("reknit.store.default.workflows.execute");
         outage(Duration.ZERO);
         resume();
-        assertThat(find("script", "k").await(PATIENCE)).isEqualTo("paid a");
+        assertThat(find("script", "k").await(MAX_WAIT)).isEqualTo("paid a");
     }
 
     @Test

@@ -39,7 +39,7 @@ public abstract class RecipeSuite extends DeskFixture {
         restart();
         Engines.register(recipes).resume();
 
-        assertThat(find("parent", "k").await(PATIENCE)).isEqualTo(1);
+        assertThat(find("parent", "k").await(MAX_WAIT)).isEqualTo(1);
         assertThat(recipes.converted).containsExactly("k");
     }
 
@@ -51,7 +51,7 @@ public abstract class RecipeSuite extends DeskFixture {
         restart();
         Engines.register(recipes).resume();
 
-        assertThat(find("batch", "k").await(PATIENCE)).isEqualTo(10);
+        assertThat(find("batch", "k").await(MAX_WAIT)).isEqualTo(10);
         assertThat(recipes.converted).containsExactlyInAnyOrderElementsOf(files);
     }
 }

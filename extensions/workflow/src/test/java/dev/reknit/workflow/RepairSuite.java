@@ -151,7 +151,7 @@ public abstract class RepairSuite extends VirtualTimeFixture {
         WorkflowRun run = start(this::saga);
         assertThatThrownBy(() -> run.complete("act", 1)).hasMessageContaining("forceComplete");
         run.forceComplete("act", 1);
-        assertThat(run.await(PATIENCE)).isEqualTo(1);
+        assertThat(run.await(MAX_WAIT)).isEqualTo(1);
         assertThat(script.calls).containsExactly("act", "pay fee");
     }
 
@@ -159,7 +159,7 @@ public abstract class RepairSuite extends VirtualTimeFixture {
     public void stepThatWaitsForItsNextAttempt_isCompleted() {
         WorkflowRun run = start(script::deliver);
         run.complete("deliver", "by hand");
-        assertThat(run.await(PATIENCE)).isEqualTo("by hand");
+        assertThat(run.await(MAX_WAIT)).isEqualTo("by hand");
         assertThat(script.calls).containsExactly("attempt");
     }
 
@@ -188,7 +188,7 @@ public abstract class RepairSuite extends VirtualTimeFixture {
         redeploy();
         WorkflowRun run = find("saga", "k");
         run.complete("pay", "by hand");
-        assertThat(run.await(PATIENCE)).isEqualTo("by hand");
+        assertThat(run.await(MAX_WAIT)).isEqualTo("by hand");
         assertThat(script.calls).isEmpty();
     }
 

@@ -42,11 +42,11 @@ public abstract class SchedulingSuite extends StoreFixture {
         sleepers.forEach(each ->
                 until(() -> store.history(store.find("tidy", each.key())).size() == 2));
         awaitSleepers(MANY);
-        assertThat(Workflows.start(this::run).await(PATIENCE)).isNull();
+        assertThat(Workflows.start(this::run).await(MAX_WAIT)).isNull();
         assertThat(script.calls).isEmpty();
 
         advance(Duration.ofHours(1));
-        sleepers.forEach(each -> each.await(PATIENCE));
+        sleepers.forEach(each -> each.await(MAX_WAIT));
         assertThat(script.calls).hasSize(MANY).containsOnly("finally");
     }
 
@@ -75,19 +75,19 @@ public abstract class SchedulingSuite extends StoreFixture {
 
         advance(Duration.ofHours(1));
 
-        assertThat(runs).map(each -> each.await(PATIENCE)).containsOnly("unlocked");
+        assertThat(runs).map(each -> each.await(MAX_WAIT)).containsOnly("unlocked");
     }
 
     @Test
     public void stepsThatAwaitOtherRuns_leaveThemAThread() {
         script.code = () -> script.act(
-                () -> Workflows.start(() -> script.inputs(Workflows.stepKey())).await(PATIENCE));
+                () -> Workflows.start(() -> script.inputs(Workflows.stepKey())).await(MAX_WAIT));
         List<WorkflowRun> parents = IntStream.range(0, MANY)
                 .mapToObj(i -> Workflows.start(() -> script.run("k" + i, 1)))
                 .toList();
         registration.resume();
         assertThat(parents)
-                .allSatisfy(each -> assertThat(each.await(PATIENCE)).asString().endsWith("42"));
+                .allSatisfy(each -> assertThat(each.await(MAX_WAIT)).asString().endsWith("42"));
     }
 
     @Test

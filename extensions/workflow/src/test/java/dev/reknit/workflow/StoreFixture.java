@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 public abstract class StoreFixture {
     static final boolean SLOW = Boolean.getBoolean("reknit.slow");
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration MAX_WAIT = Duration.ofSeconds(90);
 
     final Script script = new Script() {};
     final RecordedEvents events = new RecordedEvents();

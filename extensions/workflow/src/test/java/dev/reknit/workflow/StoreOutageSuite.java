@@ -73,7 +73,7 @@ public abstract class StoreOutageSuite extends StoreFixture {
             case "start" -> Workflows.start(() -> script.nap("new"));
             case "find" -> Workflows.find("nap", "other");
             case "runs" -> Workflows.runs().list(1);
-            case "await" -> other.await(PATIENCE);
+            case "await" -> other.await(MAX_WAIT);
             case "cancel" -> Executors.callable(other::cancel).call();
             case "call" -> script.inputs("new");
             default -> inThread(StoreOutageSuite::send).get();

@@ -93,7 +93,7 @@ public final class WorkflowNode {
                     Checkpoints.get(Account.class, "started " + key).cents();
                 case "await" ->
                     Workflows.find("order", key)
-                            .map(run -> run.await(StoreFixture.PATIENCE))
+                            .map(run -> run.await(StoreFixture.MAX_WAIT))
                             .orElse("none");
                 case "abandon" -> {
                     new Operations(Engines.stores().get("default")).abandon("order", key);

@@ -126,7 +126,7 @@ public abstract class WorkflowSuite extends StoreFixture {
         restart();
         registration.resume();
 
-        assertThat(Workflows.find("script", "k").orElseThrow().await(PATIENCE)).isEqualTo("paid apaid b");
+        assertThat(Workflows.find("script", "k").orElseThrow().await(MAX_WAIT)).isEqualTo("paid apaid b");
         assertThat(script.calls).containsExactly("pay a", "pay b");
     }
 
@@ -160,7 +160,7 @@ public abstract class WorkflowSuite extends StoreFixture {
         ledger.depositAnd(1, () -> Workflows.start(this::run));
         restart();
         registration.resume();
-        assertThat(Workflows.find("script", "k").orElseThrow().await(PATIENCE)).isEqualTo("paid a");
+        assertThat(Workflows.find("script", "k").orElseThrow().await(MAX_WAIT)).isEqualTo("paid a");
     }
 
     @Test
@@ -193,7 +193,7 @@ public abstract class WorkflowSuite extends StoreFixture {
         List<CompletableFuture<WorkflowRun>> starts = IntStream.range(0, 8)
                 .mapToObj(i -> inThread(() -> Script.atomically(() -> Workflows.start(this::run))))
                 .toList();
-        assertThat(starts).extracting(each -> each.join().await(PATIENCE)).containsOnly("paid a");
+        assertThat(starts).extracting(each -> each.join().await(MAX_WAIT)).containsOnly("paid a");
         assertThat(script.calls).hasSize(1);
     }
 
@@ -332,9 +332,9 @@ public abstract class WorkflowSuite extends StoreFixture {
     public void unreadableRun_isBlocked_andOthersContinue() {
         insert(1);
         registration.resume();
-        assertThatThrownBy(() -> Workflows.find("script", "odd").orElseThrow().await(PATIENCE))
+        assertThatThrownBy(() -> Workflows.find("script", "odd").orElseThrow().await(MAX_WAIT))
                 .hasMessageContaining("blocked");
-        assertThat(Workflows.start(this::run).await(PATIENCE)).isNull();
+        assertThat(Workflows.start(this::run).await(MAX_WAIT)).isNull();
     }
 
     @Test
@@ -400,7 +400,7 @@ public abstract class WorkflowSuite extends StoreFixture {
             assertThat(script.calls).hasSize(attempts);
             retry("call");
         }
-        assertThatThrownBy(() -> Workflows.find("call", "k").orElseThrow().await(PATIENCE))
+        assertThatThrownBy(() -> Workflows.find("call", "k").orElseThrow().await(MAX_WAIT))
                 .hasMessage("busy");
         assertThat(script.calls).hasSize(5);
         assertThat(script.keys).hasSize(1);
@@ -466,7 +466,7 @@ public abstract class WorkflowSuite extends StoreFixture {
         WorkflowRun run = Workflows.start(() -> script.nap("k"));
         parked("nap", "k");
         run.cancel();
-        assertThatThrownBy(() -> run.await(PATIENCE)).hasMessageContaining("was cancelled");
+        assertThatThrownBy(() -> run.await(MAX_WAIT)).hasMessageContaining("was cancelled");
         assertThat(script.calls).containsExactly("pay before", "refund paid before");
     }
 

@@ -20,7 +20,7 @@ public final class SlowPathSignal extends RuntimeException {
 
     /** Indexed by the binary logarithm of the sampling weight. */
     private static final SlowPathSignal[] TIMED =
-            new SlowPathSignal[Integer.numberOfTrailingZeros(Sampling.MOST_CALLS) + 1];
+            new SlowPathSignal[Integer.numberOfTrailingZeros(Sampling.MAX_CALLS) + 1];
 
     static {
         for (int i = 0; i < TIMED.length; i++) {

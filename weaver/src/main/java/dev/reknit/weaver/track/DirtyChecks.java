@@ -30,7 +30,7 @@ import net.bytebuddy.jar.asm.Type;
  * <p>Each read of durable state is preceded by the barrier of {@link dev.reknit.runtime.state.ReadLog}, which isolates
  * atomic calls. All kinds of code have it, because a getter has only one body.
  *
- * <p>A constructor also sets the object's initial mark and its birth, and omits the test while the object cannot have
+ * <p>A constructor also sets the object's initial mark and its creation, and omits the test while the object cannot have
  * escaped. The inserted code has no branch, so it needs no stack map frame.
  */
 final class DirtyChecks extends Operands {
@@ -275,8 +275,8 @@ final class DirtyChecks extends Operands {
         }
         if (initializesThis && nest.find(self) != null && !owner.equals(self)) {
             mv.visitVarInsn(Opcodes.ALOAD, 0);
-            String births = openFields.index().weavesLibrary() ? Names.LIBRARY_LOG : Names.BIRTHS;
-            mv.visitMethodInsn(Opcodes.INVOKESTATIC, births, "now", "()J", false);
+            String creations = openFields.index().weavesLibrary() ? Names.LIBRARY_LOG : Names.BIRTHS;
+            mv.visitMethodInsn(Opcodes.INVOKESTATIC, creations, "now", "()J", false);
             mv.visitFieldInsn(Opcodes.PUTFIELD, self, Names.STAMP, "J");
         }
     }

@@ -63,7 +63,7 @@ final class Members {
         }
         writeUndo();
         writeReach();
-        writeBirthGetter();
+        writeCreationGetter();
         writeLockGetter();
         writeLockSetter();
         if (tracked.hasNonFinalLoggedField()) {
@@ -220,7 +220,7 @@ final class Members {
         endMethod(code, Opcodes.RETURN, 2, 2);
     }
 
-    private void writeBirthGetter() {
+    private void writeCreationGetter() {
         MethodVisitor code = beginMethod(CALLED_BY_LOG, Names.BIRTH, "()J");
         loadStamp(code);
         endMethod(code, Opcodes.LRETURN, 2, 1);

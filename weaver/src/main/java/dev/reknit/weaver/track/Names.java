@@ -59,7 +59,7 @@ final class Names {
     /** The field that tells in which scope the object's fields were last logged. */
     static final String STAMP = Marks.PREFIX + "stamp";
 
-    /** The getter of that field, which holds the birth of a new object. */
+    /** The getter of that field, which holds the creation of a new object. */
     static final String BIRTH = Marks.PREFIX + "birth";
 
     // The fields that FieldWriters describes.

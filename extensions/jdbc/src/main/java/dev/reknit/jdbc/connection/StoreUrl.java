@@ -27,7 +27,7 @@ public final class StoreUrl {
     public Database connect() {
         DriverConnector connector = connector();
         ClassLoader loader = driver().getClass().getClassLoader();
-        return Database.of(Connections.own(connector), connector.place(), Durations.PATIENCE.toMillis(), loader)
+        return Database.of(Connections.own(connector), connector.place(), Durations.MAX_WAIT.toMillis(), loader)
                 .connect();
     }
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ApplicationTransactions {
     /**
-     * Returns the unit's transaction, after beginning it if necessary; null if the store has to use a transaction of
-     * its own.
+     * Returns the database transaction, after beginning it if necessary; null if the store has to use a
+     * transaction of its own.
      */
     @Nullable
     Joined join(AtomicUnit unit) throws SQLException;
@@ -22,7 +22,10 @@ public interface ApplicationTransactions {
     /** Called when the store closes. */
     default void close() {}
 
-    /** A transaction that the application or its atomic unit commits. For use only by the thread of the unit. */
+    /**
+     * A transaction that the application or its object transaction commits. For use only by the thread of the object
+     * transaction.
+     */
     interface Joined {
         OuterTransaction transaction();
 

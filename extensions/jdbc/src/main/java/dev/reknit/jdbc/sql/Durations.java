@@ -7,7 +7,7 @@ import java.util.Map;
 /** The defaults and the allowed range of leases and timeouts. */
 public final class Durations {
     public static final Duration LEASE = Duration.ofSeconds(10);
-    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration MAX_WAIT = Duration.ofSeconds(30);
     public static final Duration SHORTEST = Duration.ofSeconds(1);
     public static final Duration LONGEST = Duration.ofHours(1);
 

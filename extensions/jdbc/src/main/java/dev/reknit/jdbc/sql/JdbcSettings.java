@@ -23,6 +23,6 @@ public record JdbcSettings(boolean createsTables, int commitTimeoutMillis) {
         Setting create = all.get(CREATE);
         Setting timeout = all.get(TIMEOUT);
         return new JdbcSettings(create == null || Values.flag(create), (int)
-                Durations.millis(PREFIX + TIMEOUT, timeout == null ? Durations.PATIENCE : Values.duration(timeout)));
+                Durations.millis(PREFIX + TIMEOUT, timeout == null ? Durations.MAX_WAIT : Values.duration(timeout)));
     }
 }

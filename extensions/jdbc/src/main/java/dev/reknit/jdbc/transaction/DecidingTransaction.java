@@ -33,18 +33,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database transaction in an atomic unit. While the objects prepare, it inserts a row into the {@link DecisionTable},
- * so its commit decides the unit. It needs no such row if the objects are themselves rows of this transaction.
+ * A database transaction in an object transaction. While the objects prepare, it inserts a row into the {@link
+ * DecisionTable}, so its commit decides the object transaction. It needs no such row if the objects are themselves rows
+ * of this transaction.
  *
- * <p>A unit may use several databases. The transaction that writes decides, and the others may only read, unless a
- * Jakarta manager commits them together. For the thread of the unit.
+ * <p>An object transaction may use several databases. The transaction that writes decides, and the others may only
+ * read, unless a Jakarta manager commits them together. For the thread of the object transaction.
  */
 public abstract class DecidingTransaction implements OuterTransaction {
     /** Whether the transaction can commit. */
     private enum State {
         /** It accepts statements. A failed one may have aborted it unnoticed. */
         OPEN,
-        /** The unit is committing, and a statement of the commit has shown that the transaction has not failed. */
+        /**
+         * The object transaction is committing, and a statement of the commit has shown that the transaction has not
+         * failed.
+         */
         INTACT,
         /** The application has rolled it back inside an atomic method that is still running. This state is final. */
         ROLLED_BACK
@@ -64,12 +68,12 @@ public abstract class DecidingTransaction implements OuterTransaction {
     final QueryScopes scopes = new QueryScopes(this);
     final ObjectSavepoints savepoints = new ObjectSavepoints(this);
 
-    /** Null until the unit is known. */
+    /** Null until the object transaction is known. */
     public @Nullable AtomicUnit unit;
 
     /**
-     * The unit that this transaction ends, if the application began the transaction first; null if the transaction
-     * belongs to the atomic method.
+     * The object transaction that this transaction ends, if the application began the transaction first; null if the
+     * transaction belongs to the atomic method.
      */
     @Nullable
     PendingTransaction pending;
@@ -94,10 +98,10 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** Whether this transaction records a step of a run that any process may continue. */
     public boolean needsSharedObjects;
 
-    /** The transactions of the unit, one for each data source. They share this list. */
+    /** The transactions of the object transaction, one for each data source. They share this list. */
     private List<DecidingTransaction> group = new ArrayList<>(List.of(this));
 
-    /** The running atomic calls that can fail without ending the unit, the innermost first. */
+    /** The running atomic calls that can fail without ending the object transaction, the innermost first. */
     private final Deque<QueryScopes.Scope> calls = new ArrayDeque<>(2);
 
     /** One check for each row that a shared store has locked in this transaction. */
@@ -132,7 +136,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     /** Commits, or records that the outcome is unknown; throws if the transaction was rolled back instead. */
     abstract void commit(AtomicUnit of);
 
-    /** Ends this transaction without deciding a unit, unless it has already ended. Does not throw. */
+    /** Ends this transaction without deciding an object transaction, unless it has already ended. Does not throw. */
     abstract void dismiss(boolean commits);
 
     /** Throws if this transaction is known to have ended, before the commit sends any statement. */
@@ -163,13 +167,13 @@ public abstract class DecidingTransaction implements OuterTransaction {
         }
     }
 
-    // ---- joining a unit
+    // ---- joining an object transaction
 
     final boolean isOf(TransactionSource other) {
         return source == other;
     }
 
-    /** Joins a running unit, beside the transactions that it may have in other databases. */
+    /** Joins a running object transaction, beside the transactions that it may have in other databases. */
     public final void join(AtomicUnit running) {
         unit = running;
         int nested = running.depth() - 1;
@@ -204,7 +208,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
         group.remove(this);
     }
 
-    /** Returns the unit's transaction on a data source; null if it has none. */
+    /** Returns the database transaction on a data source; null if it has none. */
     public static @Nullable DecidingTransaction find(@Nullable AtomicUnit unit, TransactionSource source) {
         if (unit != null && unit.outer() instanceof DecidingTransaction first) {
             for (DecidingTransaction each : first.group) {
@@ -219,8 +223,8 @@ public abstract class DecidingTransaction implements OuterTransaction {
     @Override
     public void attach(PendingTransaction to) {
         pending = to;
-        group.forEach(each -> each.unit = to.unit());
-        if (!to.unit().isCalling() && group.size() == 1) {
+        group.forEach(each -> each.unit = to.transaction());
+        if (!to.transaction().isCalling() && group.size() == 1) {
             savepoints.beginInside();
         }
     }
@@ -295,7 +299,10 @@ public abstract class DecidingTransaction implements OuterTransaction {
         return onConnection(work);
     }
 
-    /** Returns whether no other database has rows of the unit, which a rollback in this one would leave behind. */
+    /**
+     * Returns whether no other database has rows of the object transaction, which a rollback in this one would leave
+     * behind.
+     */
     final boolean isOnlyWriter() throws SQLException {
         for (DecidingTransaction each : group) {
             if (each != this && each.mayHaveWritten()) {
@@ -366,7 +373,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
         }
     }
 
-    /** Rejects a write to a data source if the unit has written to another. */
+    /** Rejects a write to a data source if the object transaction has written to another. */
     final void checkNoOtherWriter(TransactionSource writer, Step step) throws SQLException {
         for (DecidingTransaction each : group) {
             if (!each.commitsWith(writer) && each.mayHaveWritten()) {
@@ -583,7 +590,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     }
 
     @Override
-    public final void takeBack(AtomicUnit of) {
+    public final void rollBack(AtomicUnit of) {
         dismissAll(false);
         if (decision != null) {
             decision.rolledBack();

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * The row of one unit in a {@link DecisionTable}. Confined to the thread of the unit at first, and later guarded by the
- * table.
+ * The row of one object transaction in a {@link DecisionTable}. Confined to the thread of the object transaction at
+ * first, and later guarded by the table.
  */
 final class Decision {
     private final DecisionTable table;
@@ -68,7 +68,7 @@ final class Decision {
         server = inserted.server();
         table.verify(connection, server);
         obsolete = table.takeObsolete();
-        table.delete(connection, obsolete.stream().map(Decision::unit).toList(), Integer.MAX_VALUE);
+        table.delete(connection, obsolete.stream().map(Decision::transaction).toList(), Integer.MAX_VALUE);
         return inserted;
     }
 
@@ -108,7 +108,7 @@ final class Decision {
         return table;
     }
 
-    UUID unit() {
+    UUID transaction() {
         return unit;
     }
 

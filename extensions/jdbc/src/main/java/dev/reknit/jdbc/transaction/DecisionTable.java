@@ -30,8 +30,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code reknit_decision} of one database. A transaction inserts a row for its atomic unit, so the unit has
- * committed exactly if the row exists. The row is deleted once all stores have recorded the outcome durably.
+ * The table {@code reknit_decision} of one database. A transaction inserts a row for its object transaction, so the
+ * object transaction has committed exactly if the row exists. The row is deleted once all stores have recorded the
+ * outcome durably.
  *
  * <p>A reader must not miss a transaction that is about to commit. So it inserts an abort row with the same key: the
  * database makes it wait for the other transaction, and rejects it if that commits. The abort row also stops a paused
@@ -170,7 +171,7 @@ public final class DecisionTable {
      */
     record Inserted(String server, boolean hasTail, String counter) {}
 
-    /** Inserts the row of a unit, and in the same round trip the tail of a store's log. */
+    /** Inserts the row of an object transaction, and in the same round trip the tail of a store's log. */
     Inserted insert(Connection connection, UUID unit, int stores, String method, PiggybackedTails.@Nullable Insert tail)
             throws SQLException {
         Object[] row = {unit.toString(), stores, method, System.currentTimeMillis()};
@@ -216,7 +217,7 @@ public final class DecisionTable {
                 mayBePrepared = mayBePrepared != null
                         ? mayBePrepared
                         : !prepared(connection).isEmpty();
-                if (isCommitted(connection, each.unit()) || !each.isStillOwned()) {
+                if (isCommitted(connection, each.transaction()) || !each.isStillOwned()) {
                     each.seenOn(server);
                 } else if (!mayBePrepared) {
                     lost.add(each.method());
@@ -256,14 +257,14 @@ public final class DecisionTable {
     }
 
     /**
-     * Deletes the rows of units.
+     * Deletes the rows of object transactions.
      *
-     * @param mostStores the rows of units with more stores than this are kept, since those stores may still look them
-     *     up
+     * @param mostStores the rows of object transactions with more stores than this are kept, since those stores may
+     *     still look them up
      */
-    void delete(Connection connection, List<UUID> units, int mostStores) throws SQLException {
-        for (int from = 0; from < units.size(); from += BATCH) {
-            Object[] ids = units.subList(from, Math.min(units.size(), from + BATCH)).stream()
+    void delete(Connection connection, List<UUID> transactions, int mostStores) throws SQLException {
+        for (int from = 0; from < transactions.size(); from += BATCH) {
+            Object[] ids = transactions.subList(from, Math.min(transactions.size(), from + BATCH)).stream()
                     .map(UUID::toString)
                     .toArray();
             String delete = dialect.sql().deleteByKey(table);
@@ -282,8 +283,8 @@ public final class DecisionTable {
     }
 
     /**
-     * Returns whether a unit has committed. Waits for a transaction that has inserted the unit's row, and prevents any
-     * later insert of that row.
+     * Returns whether an object transaction has committed. Waits for a transaction that has inserted the object
+     * transaction's row, and prevents any later insert of that row.
      *
      * @param prepared the result of {@link #prepared}. These branches last until their manager recovers, so the wait is
      *     cut short; otherwise the server would keep each abandoned session waiting

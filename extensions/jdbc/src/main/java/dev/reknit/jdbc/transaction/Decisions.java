@@ -17,7 +17,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the outcomes of atomic units in one {@link DecisionTable}, on connections of its own. Thread-safe.
+ * Looks up the outcomes of object transactions in one {@link DecisionTable}, on connections of its own. Thread-safe.
  */
 public record Decisions(Database database, DecisionTable table) implements Decider {
     /**
@@ -92,10 +92,10 @@ public record Decisions(Database database, DecisionTable table) implements Decid
     }
 
     @Override
-    public void forget(List<UUID> units) {
+    public void forget(List<UUID> transactions) {
         try {
             database.execute((connection, again) -> {
-                table.delete(connection, units, 1);
+                table.delete(connection, transactions, 1);
                 table.sweep(connection);
                 return true;
             });

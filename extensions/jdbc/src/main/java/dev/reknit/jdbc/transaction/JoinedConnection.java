@@ -22,9 +22,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection as the application sees it. Outside of atomic units it forwards to a connection of the pool. Inside one,
- * all connections of a data source share that of the {@link JoinedTransaction}. The exception is a second transaction
- * that the application begins during the first: it runs <em>alone</em>, on its own connection.
+ * A connection as the application sees it. Outside of object transactions it forwards to a connection of the pool.
+ * Inside one, all connections of a data source share that of the {@link JoinedTransaction}. The exception is a second
+ * transaction that the application begins during the first: it runs <em>alone</em>, on its own connection.
  */
 public final class JoinedConnection implements InvocationHandler {
     private static final String SPLIT = "objects were changed in a second transaction while the first had"
@@ -73,17 +73,19 @@ public final class JoinedConnection implements InvocationHandler {
     }
 
     /**
-     * The progress of the thread's unit when a transaction began. All objects of a unit commit together, so the rows of
-     * its later calls must not commit or roll back separately.
+     * The progress of the thread's object transaction when a transaction began. All objects of an object transaction
+     * commit together, so the rows of its later calls must not commit or roll back separately.
      *
-     * @param unit null if the thread had no unit
+     * @param unit null if the thread had no object transaction
      */
-    private record Start(@Nullable AtomicUnit unit, long keptCalls, long joinedChanges, boolean isInCall) {
+    private record Start(@Nullable AtomicUnit unit, long committedCalls, long joinedChanges, boolean isInCall) {
         private static final Start OUTSIDE = new Start(null, 0, 0, false);
 
         static Start now() {
             AtomicUnit unit = AtomicUnit.current();
-            return unit == null ? OUTSIDE : new Start(unit, unit.keptCalls(), unit.joinedChanges(), unit.isCalling());
+            return unit == null
+                    ? OUTSIDE
+                    : new Start(unit, unit.committedCalls(), unit.joinedChanges(), unit.isCalling());
         }
     }
 
@@ -93,7 +95,8 @@ public final class JoinedConnection implements InvocationHandler {
     }
 
     /**
-     * Opens a connection for the application. Takes no connection from the pool if the current unit already has one.
+     * Opens a connection for the application. Takes no connection from the pool if the current object transaction
+     * already has one.
      */
     static Connection open(TransactionSource source, Opener opener) throws SQLException {
         JoinedConnection opened = new JoinedConnection(source, opener);
@@ -136,8 +139,8 @@ public final class JoinedConnection implements InvocationHandler {
             case "setReadOnly":
                 isDeclaredReadOnly = Boolean.TRUE.equals(first);
                 if (AtomicUnit.current() != null && (free() == null || isDeclaredReadOnly)) {
-                    // Ignore the hint: it concerns only a part of the unit's transaction, and must not apply to the
-                    // rest.
+                    // Ignore the hint: it concerns only a part of the database transaction, and must not
+                    // apply to the rest.
                     return null;
                 }
                 break;
@@ -220,7 +223,7 @@ public final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    /** Checks a statement that the current unit has no transaction for. */
+    /** Checks a statement that the current object transaction has no transaction for. */
     private void onAlone(Step step) throws SQLException {
         AtomicUnit unit = AtomicUnit.current();
         if (unit == null || !(unit.outer() instanceof DecidingTransaction deciding)) {
@@ -284,8 +287,8 @@ public final class JoinedConnection implements InvocationHandler {
     }
 
     /**
-     * Returns the transaction that this connection shares, after joining the current unit if necessary; null if the
-     * connection runs alone.
+     * Returns the transaction that this connection shares, after joining the current object transaction if necessary;
+     * null if the connection runs alone.
      */
     private @Nullable JoinedTransaction transaction() throws SQLException {
         if (closed) {
@@ -328,14 +331,14 @@ public final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    /** Returns whether a unit exists only because of {@code joinTransactions}. */
+    /** Returns whether an object transaction exists only because of {@code joinTransactions}. */
     private static boolean hasNoAtomicCalls(AtomicUnit unit) {
-        return !unit.isCalling() && unit.keptCalls() == unit.joinedChanges();
+        return !unit.isCalling() && unit.committedCalls() == unit.joinedChanges();
     }
 
     /**
-     * Returns whether this connection's transaction can end together with a unit. It cannot if it is in a second
-     * database and code outside of the atomic method will end it.
+     * Returns whether this connection's transaction can end together with an object transaction. It cannot if it is in
+     * a second database and code outside of the atomic method will end it.
      */
     private boolean canEndWith(AtomicUnit unit) {
         if (unit.outer() == null || mode == Mode.AUTO_COMMIT) {
@@ -360,9 +363,9 @@ public final class JoinedConnection implements InvocationHandler {
     }
 
     /**
-     * Returns the application's transaction, for the unit of an atomic method that is called inside that transaction.
-     * Returns null in the callbacks that Spring runs after a transaction: they still get the transaction's connection,
-     * but nothing will commit it again.
+     * Returns the application's transaction, for the object transaction of an atomic method that is called inside that
+     * transaction. Returns null in the callbacks that Spring runs after a transaction: they still get the transaction's
+     * connection, but nothing will commit it again.
      */
     @Nullable
     JoinedTransaction begunTransaction() throws SQLException {
@@ -386,7 +389,7 @@ public final class JoinedConnection implements InvocationHandler {
         advance(Progress.BEGUN);
     }
 
-    /** Returns the underlying connection; null if there is none or a running unit has borrowed it. */
+    /** Returns the underlying connection; null if there is none or a running object transaction has borrowed it. */
     private @Nullable Connection free() {
         JoinedTransaction transaction = live();
         return transaction != null && transaction.connection() == own ? null : own;
@@ -470,13 +473,16 @@ public final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    /** Marks the current unit rollback-only if it has objects of this transaction, and their outcomes could differ. */
+    /**
+     * Marks the current object transaction rollback-only if it has objects of this transaction, and their outcomes
+     * could differ.
+     */
     private boolean isSplit(boolean commits) {
         AtomicUnit unit = AtomicUnit.current();
         if (unit == null || unit != began.unit() || !isInTransaction()) {
             return false;
         }
-        boolean is = unit.keptCalls() != began.keptCalls()
+        boolean is = unit.committedCalls() != began.committedCalls()
                 && (!commits || (isManaged() && unit.joinedChanges() != began.joinedChanges()) || mayHaveWritten());
         is |= isSecondTransactionOf(unit) && exactChanges() != exactChangesBefore;
         if (is) {
@@ -493,14 +499,17 @@ public final class JoinedConnection implements InvocationHandler {
         return log == null || shared == null ? 0 : shared.hashOfExactChanges(log);
     }
 
-    /** Returns whether this connection runs alone, in a transaction that the application began during a unit. */
+    /**
+     * Returns whether this connection runs alone, in a transaction that the application began during an object
+     * transaction.
+     */
     boolean isSecondTransactionOf(AtomicUnit unit) {
         return began.unit() == unit && isManaged() && isActive() && live() == null;
     }
 
-    /** Returns whether this transaction has both updated rows, and added calls to a unit. */
+    /** Returns whether this transaction has both updated rows, and added calls to an object transaction. */
     boolean hasRowsAndCallsOf(AtomicUnit unit) {
-        return hasUpdated() && unit.keptCalls() != began.keptCalls();
+        return hasUpdated() && unit.committedCalls() != began.committedCalls();
     }
 
     private boolean mayHaveWritten() {
@@ -557,7 +566,7 @@ public final class JoinedConnection implements InvocationHandler {
         return isInTransaction() && isActive() && live() == null && atEnd.add(task);
     }
 
-    /** Runs a task when the unit that has borrowed the underlying connection ends. */
+    /** Runs a task when the object transaction that has borrowed the underlying connection ends. */
     void atReturn(Runnable task) {
         atEnd.add(task);
     }

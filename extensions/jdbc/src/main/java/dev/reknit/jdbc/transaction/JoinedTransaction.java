@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transaction that is committed through its connection, as with plain JDBC, Spring and Hibernate.
  *
- * <p>If the application began the transaction before the first atomic method, the transaction ends the unit. Otherwise
- * it belongs to the atomic method, and a commit by the application takes effect when the method returns. For the thread
- * of the unit.
+ * <p>If the application began the transaction before the first atomic method, the transaction ends the object
+ * transaction. Otherwise it belongs to the atomic method, and a commit by the application takes effect when the method
+ * returns. For the thread of the object transaction.
  */
 public final class JoinedTransaction extends DecidingTransaction {
     static final String NOT_COMMITTED =
@@ -141,16 +141,19 @@ public final class JoinedTransaction extends DecidingTransaction {
         }
     }
 
-    /** Lets the first transaction that writes end the unit. This one has only read, and continues by itself. */
+    /**
+     * Lets the first transaction that writes end the object transaction. This one has only read, and continues by
+     * itself.
+     */
     void handOver(JoinedTransaction writer) throws SQLException {
         PendingTransaction ending = Objects.requireNonNull(pending);
         savepoints.clear();
-        writer.join(ending.unit());
+        writer.join(ending.transaction());
         writer.attach(ending);
         if (isRolledBack()) {
             writer.markRolledBack();
         }
-        ending.unit().replaceOuter(writer);
+        ending.transaction().replaceOuter(writer);
         leaveGroup();
         if (isToCommit || isRolledBack()) {
             dismiss(!isRolledBack());
@@ -236,14 +239,15 @@ public final class JoinedTransaction extends DecidingTransaction {
     }
 
     private boolean isOfMethod() {
-        return pending == null || pending.unit().isCalling();
+        return pending == null || pending.transaction().isCalling();
     }
 
     private void end(JoinedConnection by, boolean commits) throws SQLException {
         PendingTransaction ending = Objects.requireNonNull(pending);
         if (by != user) {
             if (!commits) {
-                ending.unit().setRollbackOnly("another connection that shares its transaction has called rollback()");
+                ending.transaction()
+                        .setRollbackOnly("another connection that shares its transaction has called rollback()");
             }
             return;
         }
@@ -253,7 +257,7 @@ public final class JoinedTransaction extends DecidingTransaction {
                             ? "the transaction has durable objects in it, and cannot end inside a checkpointed method."
                                     + " End it after that has returned"
                             : "the transaction has durable objects in it, and only the thread that has changed them"
-                                    + " can end it: " + thread + HeldLocks.joinAdvice(ending.unit()));
+                                    + " can end it: " + thread + HeldLocks.joinAdvice(ending.transaction()));
         }
         try {
             if (commits) {
@@ -274,7 +278,7 @@ public final class JoinedTransaction extends DecidingTransaction {
         }
     }
 
-    // ---- calls of the unit
+    // ---- calls of the object transaction
 
     @Override
     public void attach(PendingTransaction to) {
@@ -291,7 +295,7 @@ public final class JoinedTransaction extends DecidingTransaction {
 
     @Override
     public @Nullable String innerTransactionRefusal() {
-        return pending == null || inner(pending.unit()) == null ? null : splitRefusal(pending.unit());
+        return pending == null || inner(pending.transaction()) == null ? null : splitRefusal(pending.transaction());
     }
 
     /**
@@ -318,9 +322,9 @@ public final class JoinedTransaction extends DecidingTransaction {
         } else if (ending != null && isToCommit) {
             ending.commit();
         } else if (ending != null) {
-            JoinedConnection inner = inner(ending.unit());
-            if (inner != null && inner.hasRowsAndCallsOf(ending.unit())) {
-                ending.unit().failCall(splitRefusal(ending.unit()));
+            JoinedConnection inner = inner(ending.transaction());
+            if (inner != null && inner.hasRowsAndCallsOf(ending.transaction())) {
+                ending.transaction().failCall(splitRefusal(ending.transaction()));
             }
         }
     }

@@ -185,15 +185,15 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     private static PendingTransaction free(PendingTransaction pending) {
         if (!pending.isFree()) {
             throw new IllegalStateException(
-                    "the transaction has durable objects in it. End it on the thread that has called " + pending.unit()
-                            + ", when all atomic and checkpointed methods have returned");
+                    "the transaction has durable objects in it. End it on the thread that has called "
+                            + pending.transaction() + ", when all atomic and checkpointed methods have returned");
         }
         return pending;
     }
 
     /**
      * Records whether the transaction is suspended. While it is, changes of objects are rejected: they would join this
-     * thread's atomic unit, and thus the suspended transaction.
+     * thread's object transaction, and thus the suspended transaction.
      */
     public void suspended(boolean is) {
         if (unit != null) {
@@ -228,7 +228,7 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
         }
     }
 
-    // ---- calls of the unit
+    // ---- calls of the object transaction
 
     @Override
     public void returned() {}
@@ -296,8 +296,8 @@ public final class ManagedTransaction extends DecidingTransaction implements Syn
     }
 
     /**
-     * Rolls back, unless the transaction is already ending. A managed transaction always decides its unit, so it never
-     * commits here.
+     * Rolls back, unless the transaction is already ending. A managed transaction always decides its object
+     * transaction, so it never commits here.
      */
     @Override
     void dismiss(boolean commits) {

@@ -5,7 +5,7 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.store.StoreException;
 import java.sql.SQLException;
 
-/** A database has not committed the transaction of an atomic unit, which is therefore rolled back. */
+/** A database has not committed the database transaction of an atomic call, which is therefore rolled back. */
 public final class NotCommittedException extends StoreException {
     private static final long serialVersionUID = 1;
 

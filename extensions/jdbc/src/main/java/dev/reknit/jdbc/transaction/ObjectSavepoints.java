@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rolls back the objects of a unit as far as the database has rolled back its rows.
+ * Rolls back the objects of an object transaction as far as the database has rolled back its rows.
  *
  * <p>Before each statement that follows a change of objects, a {@link TransactionCounter} is raised. A rollback resets
  * the counter however it was sent, so the database knows which changes still have their rows. Wherever the application
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Savepoints and rollbacks are possible in JDBC's methods for them, and in statements that report zero changed rows.
  * One can also hide in a procedure, or in a text with several statements. The next write of the counter or the commit
- * then finds the loss. The application may have seen the stale objects by then, so the unit cannot commit. For the
- * thread of the transaction.
+ * then finds the loss. The application may have seen the stale objects by then, so the object transaction cannot
+ * commit. For the thread of the transaction.
  */
 final class ObjectSavepoints {
     /**
@@ -76,20 +76,20 @@ final class ObjectSavepoints {
     /**
      * A state to which the objects can return.
      *
-     * @param restoreUnit resets the unit's record of failed calls
+     * @param restoreTransaction resets the object transaction's record of failed calls
      * @param owner the savepoint whose release frees this point, if it was set through JDBC
      */
     private record Point(
             long number,
             UndoPoint objects,
-            Runnable restoreUnit,
+            Runnable restoreTransaction,
             @Nullable Savepoint owner) {}
 
     ObjectSavepoints(DecidingTransaction transaction) {
         this.transaction = transaction;
     }
 
-    /** Begins a unit inside a running transaction, which may have savepoints already. */
+    /** Begins an object transaction inside a running transaction, which may have savepoints already. */
     void beginInside() {
         addPoint(null);
     }
@@ -216,7 +216,7 @@ final class ObjectSavepoints {
             isLostToLimit |= target == null && replaced.get((int) kept);
             return;
         }
-        target.restoreUnit.run();
+        target.restoreTransaction.run();
         addPoint(target.owner); // The savepoint itself survives the rollback.
     }
 

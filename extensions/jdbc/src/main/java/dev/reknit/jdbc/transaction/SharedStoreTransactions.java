@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a shared store lock and write its rows in the transaction of an atomic unit. If the unit has no transaction yet
- * and the application has one primary data source, this class begins the transaction, so that rows which the method
- * writes later commit with the objects. Thread-safe.
+ * Lets a shared store lock and write its rows in the database transaction of an atomic call. If the object transaction
+ * has no transaction yet and the application has one primary data source, this class begins the transaction, so that
+ * rows which the method writes later commit with the objects. Thread-safe.
  */
 public final class SharedStoreTransactions implements ApplicationTransactions {
     /**
@@ -94,7 +94,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
                 } else {
                     transaction.markUsed();
                 }
-                return new JoinedUnit(transaction);
+                return new JoinedCall(transaction);
             }
         }
         return null;
@@ -108,15 +108,15 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     }
 
     /**
-     * Begins the unit's transaction; returns false if the store has to use its own. A data source that is down must not
-     * stop the calls of a store in another database.
+     * Begins the database transaction; returns false if the store has to use its own. A data source that is
+     * down must not stop the calls of a store in another database.
      */
     private boolean begin(TransactionSource source) throws SQLException {
         if (usesSnapshots.getOrDefault(source, false)) {
             return false;
         }
         try (Connection connection = source.getConnection()) {
-            connection.clearWarnings(); // The first use joins the unit.
+            connection.clearWarnings(); // The first use joins the object transaction.
             if (database.dialect() == Dialect.POSTGRESQL && !usesSnapshots.containsKey(source)) {
                 usesSnapshots.put(source, connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED);
             }
@@ -191,10 +191,10 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
         return sql.replace(" reknit_", " " + database.dialect().sql().quote(schema) + ".reknit_");
     }
 
-    private final class JoinedUnit implements Joined {
+    private final class JoinedCall implements Joined {
         private final DecidingTransaction transaction;
 
-        JoinedUnit(DecidingTransaction transaction) {
+        JoinedCall(DecidingTransaction transaction) {
             this.transaction = transaction;
         }
 

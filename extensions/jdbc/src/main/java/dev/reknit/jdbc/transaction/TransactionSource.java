@@ -240,7 +240,7 @@ public final class TransactionSource implements TransactionFailures.Source {
         }
     }
 
-    /** Asks on another connection whether a unit has committed. */
+    /** Asks on another connection whether an object transaction has committed. */
     boolean isCommitted(String database, UUID unit) {
         Clock clock = Environment.current().clock();
         long deadline = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(commitTimeoutMillis);

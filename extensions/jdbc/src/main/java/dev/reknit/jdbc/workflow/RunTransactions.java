@@ -52,14 +52,14 @@ final class RunTransactions {
         AtomicUnit unit = AtomicUnit.current();
         try {
             if (unit == null) {
-                return withoutUnit(work);
+                return withoutTransaction(work);
             }
             TransactionSource source = source(unit);
             if (DecidingTransaction.find(unit, source) != null) {
                 return write(unit, source, isStep, work);
             }
             try (Connection connection = source.getConnection()) {
-                connection.clearWarnings(); // The first use joins the unit.
+                connection.clearWarnings(); // The first use joins the object transaction.
                 return write(unit, source, isStep, work);
             }
         } catch (SQLException e) {
@@ -89,7 +89,7 @@ final class RunTransactions {
         return SqlAdvice.isPassing(cause) && !isOfTransaction ? outages.note(failure) : failure;
     }
 
-    private <T> T withoutUnit(Sql.Work<T> work) throws SQLException {
+    private <T> T withoutTransaction(Sql.Work<T> work) throws SQLException {
         if (!(Deciders.of(database.environment()).current() instanceof DecidingTransaction current)
                 || !reaches(current.source, current)) {
             throw otherDatabase();

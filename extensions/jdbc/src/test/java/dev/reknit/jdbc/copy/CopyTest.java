@@ -377,7 +377,7 @@ class CopyTest {
 
     private void append(TransactionRecord unit) {
         try (Store store = FolderStore.open(DiskFolder.open(folder), FolderStoreSettings.DEFAULTS)) {
-            long unused = store.append(RecordType.UNIT, unit::write, Durability.SYNC);
+            long unused = store.append(RecordType.TRANSACTION, unit::write, Durability.SYNC);
         }
     }
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1_800)
 @Tag("integration")
 class RelayHandoverTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private static PostgresDatabase database;
 
@@ -106,8 +106,8 @@ class RelayHandoverTest {
     }
 
     private static void checkOutcomes() {
-        assertThat(find("relay", "k").await(PATIENCE)).isEqualTo("relay of child (new)");
-        assertThat(find("laps", "k").await(PATIENCE)).isEqualTo("second (new)");
+        assertThat(find("relay", "k").await(MAX_WAIT)).isEqualTo("relay of child (new)");
+        assertThat(find("laps", "k").await(MAX_WAIT)).isEqualTo("second (new)");
     }
 
     private static String reknit(Object... arguments) {

@@ -16,7 +16,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction of an outermost {@link dev.reknit.Atomic} call, including its nested calls.
+ * The transaction of an outermost {@link dev.reknit.Atomic} call, including its nested calls. Beside a database's
+ * transaction, it is called the <i>object transaction</i>.
  *
  * <p>In memory, the thread's {@link UndoLog} provides rollback, and {@link HeldLocks} provides isolation. Durable
  * resources join as {@linkplain Participant participants}. A single participant commits in one phase, and the locks are
@@ -25,25 +26,27 @@ import org.jspecify.annotations.Nullable;
  * after a crash. A missing decision means rollback, so rollbacks need no record (presumed abort: Mohan et al.,
  * "Transaction Management in the R* Distributed Database Management System", TODS 1986).
  *
- * <p>The unit may include a database's transaction, the {@link OuterTransaction}, which decides if it has written rows.
- * The unit also counts its outcome and its waits for locks in the method's meters. Not thread-safe.
+ * <p>The object transaction may include a database's transaction, the {@link OuterTransaction}, which decides if it has
+ * written rows. The object transaction also counts its outcome and its waits for locks in the method's meters. Not
+ * thread-safe.
  */
 public final class AtomicUnit extends HeldLocks {
-    // A unit is driven from outside, in this order:
+    // An object transaction is driven from outside, in this order:
     // 1. AtomicGate creates it for an outermost atomic call, which will end it. A database that the call uses becomes
     //    the outer transaction. If the thread is already in a database transaction, OuterTransactionScope creates the
-    //    unit instead. It then spans all calls until that transaction ends, and each of them counts as nested.
-    // 2. Every atomic call begins with enter. A nested one that returns calls keptCall. One that throws calls
-    //    rollBackStatements, and failedHalfway if its rows remain. Both then call leave. The call that ends the unit
-    //    never leaves, so it still counts as running during the commit.
-    // 3. To commit, the creator calls applyDeferred and closes the unit's scope, which calls commit with all locks
-    //    held. After the locks are released, it calls awaitSafe and counted. To roll back, it calls takeBack, and the
+    //    object transaction instead. It then spans all calls until that transaction ends, and each of them counts as
+    // nested. 2. Every atomic call begins with enter. A nested one that returns calls keptCall. One that throws calls
+    //    rollBackStatements, and failedHalfway if its rows remain. Both then call leave. The call that ends the object
+    //    transaction never leaves, so it still counts as running during the commit.
+    // 3. To commit, the creator calls applyDeferred and closes the object transaction's scope, which calls commit with
+    //    all locks held. After the locks are released, it calls awaitSafe and counted. To roll back, it calls rollBack,
+    // and the
     //    scope restores the objects.
     //
-    // A unit can fail in four independent ways:
+    // An object transaction can fail in four independent ways:
     // - setRollbackOnly and failCall make its commit throw. failCall also makes the outermost running call throw.
     // - failedHalfway rejects further calls, and the commit by an enclosing atomic call, until a savepoint is restored.
-    // - takeBack has rolled the unit back, and sets aborted.
+    // - rollBack has rolled the object transaction back, and sets aborted.
     // - The application has rolled back the outer transaction, which isRolledBack asks about.
 
     private static final UUID NO_ID = new UUID(0, 0);
@@ -51,7 +54,10 @@ public final class AtomicUnit extends HeldLocks {
     private final Site site;
     private AtomicMeters meters;
 
-    /** A class of a shared store whose keys a call has listed; null for none. The unit must then change nothing. */
+    /**
+     * A class of a shared store whose keys a call has listed; null for none. The object transaction must then change
+     * nothing.
+     */
     public @Nullable String sharedListing;
 
     private final BiConsumer<AtomicUnit, UndoLog> enlistStores;
@@ -61,7 +67,10 @@ public final class AtomicUnit extends HeldLocks {
     /** The first participant decides, and the others prepare. */
     private final List<Participant> participants = new ArrayList<>(2);
 
-    /** The database transaction that the unit includes, if any. It joins the participants only if it decides. */
+    /**
+     * The database transaction that the object transaction includes, if any. It joins the participants only if it
+     * decides.
+     */
     private @Nullable OuterTransaction outer;
 
     /** The changes to make just before the commit; see {@link #defer}. */
@@ -73,7 +82,7 @@ public final class AtomicUnit extends HeldLocks {
      */
     private UUID id = NO_ID;
 
-    /** Whether {@link #takeBack} has rolled this unit back. */
+    /** Whether {@link #rollBack} has rolled this object transaction back. */
     private boolean aborted;
 
     /** The deciding participant, while its decision may not be durable yet. */
@@ -82,24 +91,24 @@ public final class AtomicUnit extends HeldLocks {
     /** The failure that has left the outcome unknown. */
     private @Nullable RuntimeException unknownOutcome;
 
-    // The calls within the unit.
+    // The calls within the object transaction.
 
     /** The number of running atomic calls. */
     private int runningCalls;
 
     /**
-     * The number of nested calls whose changes have stayed in the unit. A connection compares it with the value at the
-     * start of its transaction, to find out whether the unit has calls of that transaction.
+     * The number of nested calls whose changes have stayed in the object transaction. A connection compares it with the
+     * value at the start of its transaction, to find out whether the object transaction has calls of that transaction.
      */
-    private long keptCalls;
+    private long committedCalls;
 
     /**
      * How many of those were not atomic calls, but changed an object of a store with {@code joinTransactions}. If the
-     * two counts are equal, a connection knows that the unit exists only because of that setting.
+     * two counts are equal, a connection knows that the object transaction exists only because of that setting.
      */
     private long joinedChanges;
 
-    /** The reason why this unit can only be rolled back, if any. */
+    /** The reason why this object transaction can only be rolled back, if any. */
     private @Nullable String rollbackOnlyReason;
 
     /** Whether the outermost running call must throw when it ends; see {@link #failCall}. */
@@ -121,7 +130,7 @@ public final class AtomicUnit extends HeldLocks {
     private @Nullable Site step;
 
     /**
-     * Creates a unit without participants.
+     * Creates an object transaction without participants.
      *
      * @param site the method
      * @param meters of the method
@@ -134,7 +143,7 @@ public final class AtomicUnit extends HeldLocks {
         this.enlistStores = enlistStores;
     }
 
-    /** Returns the unit of this thread; null outside of one. */
+    /** Returns the object transaction of this thread; null outside of one. */
     public static @Nullable AtomicUnit current() {
         return HeldLocks.current() instanceof AtomicUnit unit ? unit : null;
     }
@@ -158,7 +167,8 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Sets the transaction that decides the outcome. Transactions in further databases join that one, not this unit.
+     * Sets the transaction that decides the outcome. Transactions in further databases join that one, not this object
+     * transaction.
      *
      * @hidden Internal; not part of the API.
      */
@@ -185,7 +195,7 @@ public final class AtomicUnit extends HeldLocks {
         return outer;
     }
 
-    // ---- Calls within the unit
+    // ---- Calls within the object transaction
 
     /**
      * Begins an atomic call.
@@ -243,21 +253,21 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Counts a nested call whose changes stay in the unit.
+     * Counts a nested call whose changes stay in the object transaction.
      *
      * @hidden Internal; not part of the API.
      */
     public void keptCall() {
-        keptCalls++;
+        committedCalls++;
     }
 
     /**
-     * Returns the number of nested calls whose changes have stayed in the unit.
+     * Returns the number of nested calls whose changes have stayed in the object transaction.
      *
      * @hidden Internal; not part of the API.
      */
-    public long keptCalls() {
-        return keptCalls;
+    public long committedCalls() {
+        return committedCalls;
     }
 
     /** Counts a nested call that has changed an object of a store with {@code joinTransactions}. */
@@ -278,7 +288,7 @@ public final class AtomicUnit extends HeldLocks {
         return joinedChanges;
     }
 
-    // ---- Failures within the unit
+    // ---- Failures within the object transaction
 
     /**
      * Returns the number of updates in the deciding transaction.
@@ -326,7 +336,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Marks this unit so that its commit fails and rolls back.
+     * Marks this object transaction so that its commit fails and rolls back.
      *
      * @param why the reason and the remedy
      */
@@ -393,7 +403,7 @@ public final class AtomicUnit extends HeldLocks {
             prepare();
             decider().decide(this, others());
         } catch (Throwable undecided) {
-            takeBack();
+            rollBack();
             throw undecided;
         }
         notYetDurable = decider();
@@ -402,7 +412,7 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    /** Throws if the unit can only be rolled back. */
+    /** Throws if the object transaction can only be rolled back. */
     private void checkCommittable() {
         if (rollbackOnlyReason != null) {
             throw new RefusedCallException(site + " was rolled back: " + rollbackOnlyReason);
@@ -482,7 +492,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Waits until this unit's changes are durable. Must be called after its locks are released.
+     * Waits until this object transaction's changes are durable. Must be called after its locks are released.
      *
      * @throws RuntimeException if the outcome is unknown; the changes stay in memory
      * @hidden Internal; not part of the API.
@@ -497,7 +507,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Returns whether this unit has ended with an unknown outcome.
+     * Returns whether this object transaction has ended with an unknown outcome.
      *
      * @hidden Internal; not part of the API.
      */
@@ -511,13 +521,13 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     @Override
-    public void takeBack() {
+    public void rollBack() {
         aborted = true;
         if (outer != null && !participants.contains(outer)) {
-            outer.takeBack(this);
+            outer.rollBack(this);
         }
         for (int i = 0; i < participants.size(); i++) { // Without a lambda or iterator, which would need heap.
-            participants.get(i).takeBack(this);
+            participants.get(i).rollBack(this);
         }
         participants.clear();
     }
@@ -551,7 +561,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Counts this unit in the meters as committed or rolled back. Called once the outcome is durable.
+     * Counts this object transaction in the meters as committed or rolled back. Called once the outcome is durable.
      *
      * @hidden Internal; not part of the API.
      */
@@ -564,7 +574,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Sets the number of durable objects that this unit has changed, for the meters.
+     * Sets the number of durable objects that this object transaction has changed, for the meters.
      *
      * @hidden Internal; not part of the API.
      */
@@ -599,13 +609,16 @@ public final class AtomicUnit extends HeldLocks {
         return participants.size();
     }
 
-    /** Returns this unit's unique id during the commit. All units with a single participant share one id. */
+    /**
+     * Returns this object transaction's unique id during the commit. All object transactions with a single participant
+     * share one id.
+     */
     public UUID id() {
         return id;
     }
 
     /**
-     * Returns the atomic method that began this unit.
+     * Returns the atomic method that began this object transaction.
      *
      * @hidden Internal; not part of the API.
      */
@@ -614,7 +627,7 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Names this unit, in the journal and in messages, after the method on whose behalf it was begun.
+     * Names this object transaction, in the journal and in messages, after the method on whose behalf it was begun.
      *
      * @hidden Internal; not part of the API.
      */
@@ -630,12 +643,12 @@ public final class AtomicUnit extends HeldLocks {
         return step != null && method.equals(site) ? step : method;
     }
 
-    /** Returns the meters that count this unit. */
+    /** Returns the meters that count this object transaction. */
     public AtomicMeters meters() {
         return meters;
     }
 
-    /** Describes the unit for messages. */
+    /** Describes the object transaction for messages. */
     @Override
     public String toString() {
         return name != null ? name : site.toString();

@@ -23,7 +23,8 @@ public interface Decider {
     boolean knows(String name);
 
     /**
-     * Returns whether a unit has committed. Waits if the unit's transaction is still running. The answer never changes.
+     * Returns whether an object transaction has committed. Waits if the database transaction is still
+     * running. The answer never changes.
      *
      * @throws dev.reknit.runtime.store.StoreException if the resource cannot be queried
      */
@@ -32,5 +33,5 @@ public interface Decider {
     /**
      * Deletes the decisions that the calling store no longer needs, except those that another store may ask for.
      */
-    void forget(List<UUID> units);
+    void forget(List<UUID> transactions);
 }

@@ -160,8 +160,8 @@ public final class Deciders {
     }
 
     /**
-     * Returns the database that has decided a unit. If no source of this environment leads to it, the {@linkplain #share
-     * shared} ones are asked. The name has the database's identity, so each source that knows it gives the same answer.
+     * Returns the database that has decided an object transaction. If no source of this environment leads to it, the
+     * {@linkplain #share shared} ones are asked. The name has the database's identity, so each source that knows it gives the same answer.
      *
      * @param name of the deciding participant; for anything but a database, the result is null
      * @throws StoreException if no data source leads to that database, or one cannot be asked

@@ -29,7 +29,7 @@ public interface LogParticipant extends Participant {
      * Reports an unknown outcome, and suspends the objects of all prepared participants until it is known.
      *
      * @param prepared includes this one
-     * @return true if the caller has to roll the unit back in memory meanwhile
+     * @return true if the caller has to roll the object transaction back in memory meanwhile
      */
     boolean resolveLater(AtomicUnit unit, Participant decides, List<Participant> prepared);
 }

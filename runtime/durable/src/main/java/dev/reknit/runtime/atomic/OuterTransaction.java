@@ -12,28 +12,30 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>An <i>own</i> transaction is begun within the outermost atomic call, and commits when that call returns.
  *   <li>A <i>surrounding</i> transaction was begun earlier by the application, for example by {@code @Transactional}.
- *       The unit then stays open after its calls have returned, until the application ends the transaction.
+ *       The object transaction then stays open after its calls have returned, until the application ends the
+ *       transaction.
  * </ul>
  *
- * <p>The methods stand in the order in which the unit calls them.
+ * <p>The methods stand in the order in which the object transaction calls them.
  *
  * @hidden Internal; not part of the API.
  */
 public interface OuterTransaction extends Participant {
     // ---- while atomic calls run
 
-    /** Hands an open unit to this surrounding transaction, which must commit it or roll it back. */
+    /** Hands an open object transaction to this surrounding transaction, which must commit it or roll it back. */
     void attach(PendingTransaction unit);
 
     /**
-     * Called at the start of a nested call: an atomic call that can fail without ending the unit. That is a call within
-     * another atomic call, or any atomic call in a surrounding transaction.
+     * Called at the start of a nested call: an atomic call that can fail without ending the object transaction. That is
+     * a call within another atomic call, or any atomic call in a surrounding transaction.
      */
     default void enterCall() {}
 
     /**
-     * Returns the number of writes so far that only a rollback of the whole transaction can undo. The unit compares the
-     * numbers before and after a failed nested call, to see whether it can roll back that call alone.
+     * Returns the number of writes so far that only a rollback of the whole transaction can undo. The object
+     * transaction compares the numbers before and after a failed nested call, to see whether it can roll back that call
+     * alone.
      */
     long changes();
 
@@ -69,10 +71,10 @@ public interface OuterTransaction extends Participant {
     // ---- committing
 
     /**
-     * Step 1: returns the transaction that is to decide. It is another one only if the unit has used several databases.
-     * The remaining steps are called on the result.
+     * Step 1: returns the transaction that is to decide. It is another one only if the object transaction has used
+     * several databases. The remaining steps are called on the result.
      *
-     * @throws RuntimeException if the unit cannot be committed; it is rolled back
+     * @throws RuntimeException if the object transaction cannot be committed; it is rolled back
      */
     default OuterTransaction elect(AtomicUnit unit) {
         return this;
@@ -84,7 +86,7 @@ public interface OuterTransaction extends Participant {
      * @param others the participants that will prepare; may be empty
      * @return false if this transaction has written nothing. It has then ended, one of the others decides, and the
      *     remaining steps are skipped
-     * @throws RuntimeException if the unit cannot be committed; it is rolled back
+     * @throws RuntimeException if the object transaction cannot be committed; it is rolled back
      */
     boolean begin(AtomicUnit unit, List<Participant> others);
 
@@ -92,7 +94,7 @@ public interface OuterTransaction extends Participant {
      * Step 3, skipped without other participants: writes the decision record in this transaction, while they prepare.
      * Once they are prepared, {@link #decide} and {@link #awaitDecision} commit this transaction.
      *
-     * @throws RuntimeException if the unit cannot be committed; it is rolled back
+     * @throws RuntimeException if the object transaction cannot be committed; it is rolled back
      */
     default void announce(AtomicUnit unit, List<Participant> others) {}
 

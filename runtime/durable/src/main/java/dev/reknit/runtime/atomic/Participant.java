@@ -4,10 +4,10 @@ import java.util.List;
 
 /**
  * A resource that commits or rolls back its part of an {@link AtomicUnit}, such as a store or a database transaction.
- * One participant of each unit decides. The others prepare first, and are notified of the decision.
+ * One participant of each object transaction decides. The others prepare first, and are notified of the decision.
  *
- * <p>The unit's thread calls the methods while it holds the locks of its objects, except {@link #isSettled}, and
- * {@link #awaitDecision} of a sole participant. Two participants are equal if they stand for the same resource.
+ * <p>The object transaction's thread calls the methods while it holds the locks of its objects, except {@link
+ * #isSettled}, and {@link #awaitDecision} of a sole participant. Two participants are equal if they stand for the same resource.
  *
  * <p>An application cannot add a participant. It enlists an {@code XAResource} in a Jakarta transaction instead.
  *
@@ -25,7 +25,7 @@ public interface Participant {
      * the waiting to {@link #awaitPrepared}.
      *
      * @param decides the participant to ask for the outcome after a crash
-     * @throws RuntimeException if the preparation fails; the unit is rolled back
+     * @throws RuntimeException if the preparation fails; the object transaction is rolled back
      */
     void prepare(AtomicUnit unit, Participant decides);
 
@@ -38,11 +38,11 @@ public interface Participant {
     default void awaitPrepared(AtomicUnit unit) {}
 
     /**
-     * Commits the unit, by writing the decision atomically with this participant's own part. Need not wait until the
-     * write is durable.
+     * Commits the object transaction, by writing the decision atomically with this participant's own part. Need not
+     * wait until the write is durable.
      *
      * @param prepared the other participants, which may ask for the outcome later
-     * @throws RuntimeException if nothing was decided; the unit is rolled back
+     * @throws RuntimeException if nothing was decided; the object transaction is rolled back
      */
     void decide(AtomicUnit unit, List<Participant> prepared);
 
@@ -65,7 +65,7 @@ public interface Participant {
     }
 
     /** Rolls back this participant's part, whether or not it is prepared. Does not throw. */
-    void takeBack(AtomicUnit unit);
+    void rollBack(AtomicUnit unit);
 
     /**
      * Reports that the outcome of this participant's prepared part is unknown, so no later change may depend on that

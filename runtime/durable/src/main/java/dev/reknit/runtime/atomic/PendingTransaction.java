@@ -7,22 +7,22 @@ package dev.reknit.runtime.atomic;
  * @hidden Internal; not part of the API.
  */
 public interface PendingTransaction {
-    /** Returns the unit. */
-    AtomicUnit unit();
+    /** Returns the object transaction. */
+    AtomicUnit transaction();
 
     /**
-     * Returns whether the unit can end now: the current thread is the unit's thread, and no call is running that may
-     * still roll back by itself.
+     * Returns whether the object transaction can end now: the current thread is the object transaction's thread, and no
+     * call is running that may still roll back by itself.
      */
     boolean isFree();
 
     /**
-     * Commits the unit together with the transaction.
+     * Commits the object transaction together with the transaction.
      *
      * @throws RuntimeException if both were rolled back, or the outcome is unknown; the message says which
      */
     void commit();
 
-    /** Rolls back the unit and the transaction. */
+    /** Rolls back the object transaction and the transaction. */
     void rollBack();
 }

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.atomic;
 
-/** The application has rolled back the transaction of an atomic unit, so its objects are rolled back too. */
+/** The application has rolled back the database transaction of an atomic call, so its objects are rolled back too. */
 public final class RolledBackException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link AtomicUnit} describes the commit. Thread-safe.
  *
- * <p>A <i>unit</i> is a transaction. If the thread is already in an atomic call or a database transaction, the call
- * joins its unit, and leaves the commit to it. Otherwise the call creates a unit, and commits or rolls it back at its
- * own end. Only such a call has {@code meters}, which is how {@code AtomicCall} distinguishes the two cases.
+ * <p>If the thread is already in an atomic call or a database transaction, the
+ * call joins its transaction, and leaves the commit to it. Otherwise the call creates a transaction, and commits or
+ * rolls it back at its own end. Only such a call has {@code meters}, which is how {@code AtomicCall} distinguishes the two cases.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -52,8 +52,8 @@ public final class AtomicGate {
     private volatile @Nullable AtomicCalls statistics;
 
     /**
-     * Whether a call has committed its own unit, and so has shown which connection pools the method needs. Until then,
-     * a call reserves connections as a precaution.
+     * Whether a call has committed its own transaction, and so has shown which connection pools the method needs. Until
+     * then, a call reserves connections as a precaution.
      */
     private volatile boolean knowsItsPools;
 
@@ -79,7 +79,7 @@ public final class AtomicGate {
     }
 
     /**
-     * Begins a call, in this thread's unit or in a new one.
+     * Begins a call, in this thread's transaction or in a new one.
      *
      * @param self the object; null if the method is static
      * @param arguments may be null if none is an object
@@ -90,13 +90,13 @@ public final class AtomicGate {
         WorkflowBody.beforeDurableCall(gate);
         AtomicUnit enclosing = AtomicUnit.current();
         if (enclosing == null) {
-            // Begins a unit only if the thread is in a database transaction.
+            // Begins an object transaction only if the thread is in a database transaction.
             enclosing = OuterTransactionScope.begin(gate, currentStatistics().meters());
         }
         if (enclosing != null) {
-            return openInUnit(self, arguments, enclosing);
+            return openInTransaction(self, arguments, enclosing);
         }
-        // This is the outermost call, so it creates the unit.
+        // This is the outermost call, so it creates the transaction.
         AtomicMeters meters = currentStatistics().meters();
         int sampleWeight = meters.pick();
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, TransactionChanges::join);
@@ -116,7 +116,7 @@ public final class AtomicGate {
                     began);
         } catch (Throwable refused) {
             unit.reads(null);
-            unit.takeBack(); // Locking a shared object may have begun a transaction.
+            unit.rollBack(); // Locking a shared object may have begun a transaction.
             meters.rolledBack();
             throw refused;
         }
@@ -127,7 +127,7 @@ public final class AtomicGate {
         AtomicGate detached = new AtomicGate(gate.detachedFrom(self), alternate);
         detached.statistics = currentStatistics();
         AtomicCall call = detached.open(/* self= */ null, /* arguments= */ null);
-        if (call.meters != null) { // The call has its own unit.
+        if (call.meters != null) { // The call has its own transaction.
             call.unit.skipCopiesOnRead();
             if (call.unit.reads() instanceof ReadSet reads) {
                 reads.exempt(self, arguments);
@@ -146,7 +146,7 @@ public final class AtomicGate {
         return PoolOrder.open(gate.site(), call, () -> gate.open(self, arguments, unit));
     }
 
-    private AtomicCall openInUnit(
+    private AtomicCall openInTransaction(
             @Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit enclosing) {
         enclosing.enter();
         try {
@@ -170,8 +170,8 @@ public final class AtomicGate {
     }
 
     /**
-     * Returns the method's meters in the current environment. On first use there, also makes units hold the leases of
-     * {@code @Locked} methods until they end.
+     * Returns the method's meters in the current environment. On first use there, also makes transactions hold the
+     * leases of {@code @Locked} methods until they end.
      */
     private AtomicCalls currentStatistics() {
         AtomicCalls known = statistics;
@@ -190,7 +190,7 @@ public final class AtomicGate {
         private final AtomicUnit unit;
         private final AtomicGate method;
 
-        /** Null if an enclosing call or transaction ends the unit. */
+        /** Null if an enclosing call or a database transaction ends the transaction. */
         private final @Nullable AtomicMeters meters;
 
         /** The number of calls that this call represents as a timing sample; 0 if it is not timed. */
@@ -253,9 +253,9 @@ public final class AtomicGate {
         }
 
         private void rollBack(Throwable failure) {
-            if (meters != null) { // The outermost call rolls back the whole unit.
+            if (meters != null) { // The outermost call rolls back the whole transaction.
                 try {
-                    unit.takeBack();
+                    unit.rollBack();
                     unit.meters().rolledBack();
                 } finally {
                     scope.failed(failure);
@@ -320,7 +320,8 @@ public final class AtomicGate {
             }
             Runnable commit;
             try {
-                // Created within the try, so that the unit is also rolled back if there is no memory for the lambda.
+                // Created within the try, so that the transaction is also rolled back if there is no memory for the
+                // lambda.
                 commit = () -> scope.succeeded(result, unit);
                 unit.applyDeferred();
                 validateReads(); // Last, since the call must have all its locks.

@@ -162,7 +162,7 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     private boolean isReadable(PackedObject object) {
         return object.records().isEmpty()
                 && (object.image() != null || chain(object.identity()) != null)
-                && store.index().units().inDoubt().stream()
+                && store.index().transactions().inDoubt().stream()
                         .flatMap(each -> each.parts().stream())
                         .noneMatch(each -> each.object() == object.number());
     }

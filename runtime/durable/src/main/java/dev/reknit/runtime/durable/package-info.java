@@ -12,7 +12,7 @@
  *       has write barriers. An <i>untracked</i> one, such as a date, must be compared to find its changes.
  *   <li>A part's <i>number</i> is its id within one durable object. Stored data refers to parts by their numbers.
  *   <li>A <i>scope</i> is one call of a checkpointed method, which can roll back its writes from the thread's undo log.
- *       Scopes nest, like savepoints. A <i>unit</i> is the transaction of an outermost atomic call.
+ *       Scopes nest, like savepoints. A <i>transaction</i> comprises an outermost atomic call.
  *   <li>The <i>change tracker</i> of a durable object is notified of writes outside of scopes.
  *   <li>A <i>mark</i> is a field in each tracked part, with its number, the id of its tracker, and flags.
  *   <li>A part's <i>owner</i> is the tracker that numbered it last. A <i>sharer</i> is a former owner whose state may

@@ -54,7 +54,7 @@ public final class LogIndex implements RecordReader {
     private volatile long lastCleanShutdown;
 
     /** The transactions that have other participants. */
-    private final TransactionIndex units = new TransactionIndex();
+    private final TransactionIndex transactions = new TransactionIndex();
     /** Reads and caches the records of single objects for their recovery. */
     private final ObjectRecords records = new ObjectRecords();
 
@@ -137,8 +137,8 @@ public final class LogIndex implements RecordReader {
             findOrAdd(abort.object()).aborted(position, abort.target());
         } else if (record instanceof JournalRecord.CheckpointPart part) {
             findOrAdd(part.object()).checkpointed(position, part.part());
-        } else if (record instanceof JournalRecord.Unit unit) {
-            unit(position, unit.unit());
+        } else if (record instanceof JournalRecord.Transaction transaction) {
+            transaction(position, transaction.transaction());
         } else if (record instanceof JournalRecord.Run run && !run.isStart()) {
             lastCleanShutdown = position;
         }
@@ -204,14 +204,14 @@ public final class LogIndex implements RecordReader {
         objects.putIfAbsent(object.number(), object);
     }
 
-    /** Indexes a record that prepares a transaction (a <i>unit</i>) or gives its outcome. */
-    public void unit(long position, TransactionRecord record) {
+    /** Indexes a record that prepares a transaction or gives its outcome. */
+    public void transaction(long position, TransactionRecord record) {
         if (record.kind().isKept()) { // The transaction has committed.
             for (TransactionRecord.Part each : record.parts()) {
                 noteCommitted(position, record, each);
             }
         }
-        units.note(position, record);
+        transactions.note(position, record);
     }
 
     /** Notes that the record at a position commits the logged changes of one object, or its removal. */
@@ -229,8 +229,8 @@ public final class LogIndex implements RecordReader {
     }
 
     /** Returns the transactions that have other participants. */
-    public TransactionIndex units() {
-        return units;
+    public TransactionIndex transactions() {
+        return transactions;
     }
 
     private LoggedObject findOrAdd(long number) {

@@ -58,7 +58,7 @@ public final class LoggedObject {
 
     /** The last commit of a transaction that involved another object or store. */
     @GuardedBy("this")
-    private long lastUnit;
+    private long lastTransaction;
 
     @GuardedBy("this")
     private long calls;
@@ -121,14 +121,14 @@ public final class LoggedObject {
             lastImage = position;
         }
         if (hasOtherParticipants) {
-            lastUnit = position;
+            lastTransaction = position;
         }
         addPosition(position);
     }
 
     /** Notes a part of a logged checkpoint. Its last part completes it, unless a later record has to commit it. */
     synchronized void checkpointed(long position, LoggedPart part) {
-        if (part.isLast() && part.ofUnit()) {
+        if (part.isLast() && part.ofTransaction()) {
             if (undecided == null) {
                 undecided = new TreeSet<>();
             }
@@ -144,7 +144,7 @@ public final class LoggedObject {
         if (undecided != null && undecided.remove(checkpoint)) {
             lastSavedState = checkpoint;
             if (hasOtherParticipants) {
-                lastUnit = position;
+                lastTransaction = position;
             }
             addPosition(position);
         }
@@ -257,8 +257,8 @@ public final class LoggedObject {
      * Returns the position of the object's last atomic call that also involved another object or store; 0 if there is
      * none.
      */
-    public synchronized long lastUnit() {
-        return lastUnit;
+    public synchronized long lastTransaction() {
+        return lastTransaction;
     }
 
     /** Returns the number of calls (journal <i>entries</i>), including aborted ones. */

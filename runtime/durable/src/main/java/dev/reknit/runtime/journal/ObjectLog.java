@@ -206,10 +206,10 @@ public final class ObjectLog {
      *
      * @param types the types of the checkpoint's records
      * @param records their data, which is split where it exceeds the journal's maximum
-     * @param ofUnit whether the checkpoint counts only if an atomic unit commits
+     * @param ofTransaction whether the checkpoint counts only if a transaction commits
      * @throws StoreException if it cannot be appended
      */
-    public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
+    public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofTransaction) {
         int maxChunkBytes = maxRecordBytes - LoggedPart.BYTES;
         long last = 0;
         for (int i = 0; i < records.size(); i++) {
@@ -221,7 +221,7 @@ public final class ObjectLog {
                 boolean isFirst = i == 0 && at == 0;
                 boolean isLast = i == records.size() - 1 && at + length == record.length;
                 boolean continuesRecord = at > 0;
-                LoggedPart part = new LoggedPart(number, isFirst, isLast, continuesRecord, ofUnit, types.get(i));
+                LoggedPart part = new LoggedPart(number, isFirst, isLast, continuesRecord, ofTransaction, types.get(i));
                 last = append(
                         RecordType.CHECKPOINT,
                         to -> {

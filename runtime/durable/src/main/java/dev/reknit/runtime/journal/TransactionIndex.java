@@ -12,13 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes the two-phase commits ({@linkplain dev.reknit.runtime.durable units}) in a store's journal. These are the
- * units decided in this store, whose outcome other stores may ask for, and the units prepared in this store and decided
- * elsewhere. Thread-safe.
+ * Indexes the two-phase commits ({@linkplain dev.reknit.runtime.durable transactions}) in a store's journal. These are
+ * the transactions decided in this store, whose outcome other stores may ask for, and the transactions prepared in this
+ * store and decided elsewhere. Thread-safe.
  *
  * <p>The deciding store writes one {@code DECIDED} record, and retains the decision until no participant can ask for
  * it. Each other store writes {@code PREPARED}, and later {@code FINISHED} or {@code DROPPED}. Between the two, the
- * unit is in doubt there.
+ * transaction is in doubt there.
  *
  * @hidden Internal; not part of the API.
  */
@@ -27,13 +27,13 @@ public final class TransactionIndex {
     private final Map<UUID, TransactionRecord> prepared = new ConcurrentHashMap<>();
 
     /**
-     * The committed units that were decided elsewhere, by the name of the decider. They are taken once, after the
-     * journal has been read, so that the deciders can forget them. Null from then on.
+     * The committed transactions that were decided elsewhere, by the name of the decider. They are taken once, after
+     * the journal has been read, so that the deciders can forget them. Null from then on.
      */
     @GuardedBy("this")
     private @Nullable Map<String, List<UUID>> finished = new HashMap<>();
 
-    /** The position of the last record with the outcome of a prepared unit; 0 if there is none. */
+    /** The position of the last record with the outcome of a prepared transaction; 0 if there is none. */
     private volatile long lastOutcomePosition;
 
     /** A decision and its position. */
@@ -42,8 +42,8 @@ public final class TransactionIndex {
     TransactionIndex() {}
 
     /**
-     * Returns the units that another store decided and that were committed here, grouped by the deciding store. Later
-     * calls return an empty map.
+     * Returns the transactions that another store decided and that were committed here, grouped by the deciding store.
+     * Later calls return an empty map.
      */
     public synchronized Map<String, List<UUID>> takeFinished() {
         Map<String, List<UUID>> taken = finished == null ? Map.of() : finished;
@@ -53,7 +53,7 @@ public final class TransactionIndex {
 
     private synchronized void noteFinished(TransactionRecord record) {
         if (finished != null && record.kind() == Kind.FINISHED) {
-            String decider = record.stores().get(0); // The record of a prepared unit names only its decider.
+            String decider = record.stores().get(0); // The record of a prepared transaction names only its decider.
             finished.computeIfAbsent(decider, _ -> new ArrayList<>()).add(record.id());
         }
     }
@@ -61,7 +61,7 @@ public final class TransactionIndex {
     void note(long position, TransactionRecord record) {
         if (record.kind() == Kind.PREPARED) {
             prepared.put(record.id(), record);
-        } else if (record.kind() != Kind.DECIDED) { // A prepared unit has committed or rolled back.
+        } else if (record.kind() != Kind.DECIDED) { // A prepared transaction has committed or rolled back.
             prepared.remove(record.id());
             lastOutcomePosition = position;
             noteFinished(record);
@@ -70,7 +70,7 @@ public final class TransactionIndex {
         }
     }
 
-    /** Returns whether this store has decided to commit a unit. */
+    /** Returns whether this store has decided to commit a transaction. */
     public boolean isDecided(UUID id) {
         return decided.containsKey(id);
     }
@@ -87,13 +87,13 @@ public final class TransactionIndex {
         decided.remove(id);
     }
 
-    /** Returns the units that are prepared here, and whose outcome the journal lacks. */
+    /** Returns the transactions that are prepared here, and whose outcome the journal lacks. */
     public List<TransactionRecord> inDoubt() {
         return List.copyOf(prepared.values());
     }
 
     /**
-     * Returns whether this store will never ask for the outcome of a unit, because it has recorded that outcome
+     * Returns whether this store will never ask for the outcome of a transaction, because it has recorded that outcome
      * durably. The position of each outcome is not kept, so this requires all recorded outcomes to be durable.
      */
     public boolean isSettled(UUID id, long durablePosition) {

@@ -28,7 +28,7 @@ public record BreakerNumbers(
         ChronoUnit windowDurationUnit,
         long trialTimeout,
         ChronoUnit trialTimeoutUnit) {
-    private static final int MOST_CALLS = 1_000_000;
+    private static final int MAX_CALLS = 1_000_000;
     private static final long LONGEST_SLOW_CALL = Nanos.of(7, ChronoUnit.DAYS);
 
     static BreakerNumbers of(CircuitBreaker breaker) {
@@ -53,10 +53,10 @@ public record BreakerNumbers(
         List<Violation> found = new ArrayList<>();
         require(delay >= 0, "delay", delay, "0 or more", found);
         require(
-                requestVolumeThreshold >= 1 && requestVolumeThreshold <= MOST_CALLS,
+                requestVolumeThreshold >= 1 && requestVolumeThreshold <= MAX_CALLS,
                 "requestVolumeThreshold",
                 requestVolumeThreshold,
-                "1 to " + MOST_CALLS,
+                "1 to " + MAX_CALLS,
                 found);
         require(failureRatio >= 0 && failureRatio <= 1, "failureRatio", failureRatio, "0 to 1", found);
         require(successThreshold >= 1, "successThreshold", successThreshold, "1 or more", found);
@@ -81,10 +81,10 @@ public record BreakerNumbers(
     public List<Violation> violations(long minimumCalls, double delayFactor, long maxDelay) {
         List<Violation> found = new ArrayList<>();
         require(
-                minimumCalls >= 0 && minimumCalls <= MOST_CALLS,
+                minimumCalls >= 0 && minimumCalls <= MAX_CALLS,
                 "minimumCalls",
                 minimumCalls,
-                "0 (requestVolumeThreshold) to " + MOST_CALLS,
+                "0 (requestVolumeThreshold) to " + MAX_CALLS,
                 found);
         require(
                 delayFactor >= 1 && delayFactor < Double.POSITIVE_INFINITY,

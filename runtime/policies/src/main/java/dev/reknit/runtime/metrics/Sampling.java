@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 public final class Sampling {
     /** The maximum weight; a power of two. */
-    public static final int MOST_CALLS = 16_384;
+    public static final int MAX_CALLS = 16_384;
 
     private static final long WINDOW_NANOS = 100_000_000;
     private static final int PICKED_IN_WINDOW = 100;
@@ -65,7 +65,7 @@ public final class Sampling {
     @GuardedBy("this")
     private void begin(long now, double callsForEach) {
         int calls = 1;
-        while (calls < callsForEach && calls < MOST_CALLS) {
+        while (calls < callsForEach && calls < MAX_CALLS) {
             calls *= 2;
         }
         since = now;

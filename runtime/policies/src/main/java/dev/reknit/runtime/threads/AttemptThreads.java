@@ -37,7 +37,7 @@ public final class AttemptThreads {
 
     /** Counts and limits the abandoned attempts of one method or pool member that are still running. */
     public static final class Share {
-        private final int limit = WorkerPool.most();
+        private final int limit = WorkerPool.maxThreads();
         private final AtomicInteger abandoned = new AtomicInteger();
         private volatile boolean used;
 

@@ -73,7 +73,7 @@ public final class SystemTime implements Clock, Scheduler {
             // If no thread is free, the task is queued, and the pool must check later whether it needs more threads.
             boolean hasThread = Workers.POOL.execute(now);
             if (!hasThread) {
-                scheduleGrowthCheck(WorkerPool.PATIENCE_NANOS);
+                scheduleGrowthCheck(WorkerPool.MAX_WAIT_NANOS);
             }
             pending = now;
         } else {
@@ -137,7 +137,7 @@ public final class SystemTime implements Clock, Scheduler {
                 // If memory ran out after the task was queued, only the growth check is scheduled again.
                 if (isQueued || !Workers.POOL.execute(task)) {
                     isQueued = true;
-                    scheduleGrowthCheck(WorkerPool.PATIENCE_NANOS);
+                    scheduleGrowthCheck(WorkerPool.MAX_WAIT_NANOS);
                 }
                 return;
             } catch (OutOfMemoryError exhausted) {
@@ -184,7 +184,7 @@ public final class SystemTime implements Clock, Scheduler {
         static final WorkerPool POOL = new WorkerPool(
                 "reknit-worker-",
                 Math.max(2, Runtime.getRuntime().availableProcessors()),
-                WorkerPool.most(),
+                WorkerPool.maxThreads(),
                 INSTANCE::reportExhausted);
     }
 

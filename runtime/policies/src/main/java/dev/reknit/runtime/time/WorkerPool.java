@@ -36,7 +36,7 @@ public final class WorkerPool {
     private static final int NOTHING = -1;
 
     /** The interval of {@link #relieve} while tasks wait. */
-    static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** The interval after the operating system has refused a thread. */
     private static final long AFTER_REFUSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -98,7 +98,7 @@ public final class WorkerPool {
     }
 
     /** Returns the configured limit on the threads of a pool, or the default if none above 0 is set. */
-    public static int most() {
+    public static int maxThreads() {
         int asked = Integer.getInteger(MAX_PROPERTY, DEFAULT_MAX);
         return asked > 0 ? asked : DEFAULT_MAX;
     }
@@ -179,7 +179,7 @@ public final class WorkerPool {
         if (allHaveThreads) {
             return 0;
         }
-        return refused ? AFTER_REFUSAL_NANOS : PATIENCE_NANOS;
+        return refused ? AFTER_REFUSAL_NANOS : MAX_WAIT_NANOS;
     }
 
     /**

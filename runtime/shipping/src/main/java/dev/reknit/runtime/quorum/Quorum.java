@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Quorum implements AutoCloseable {
     /** The default timeout of an operation. */
-    public static final Duration PATIENCE = Duration.ofSeconds(10);
+    public static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private static final String VALUE = "value ";
     private static final int LONGEST_NAME = 200;
@@ -64,16 +64,16 @@ public final class Quorum implements AutoCloseable {
     /** The holder of a lease, and its fencing token. */
     public record Holder(String lease, long token, String holder) {}
 
-    private Quorum(List<String> members, Duration patience, @Nullable ClassLoader loader) {
-        if (patience.toMillis() < 1) {
-            throw new IllegalArgumentException("timeout = " + patience + "; allowed: 1 ms or more");
+    private Quorum(List<String> members, Duration timeout, @Nullable ClassLoader loader) {
+        if (timeout.toMillis() < 1) {
+            throw new IllegalArgumentException("timeout = " + timeout + "; allowed: 1 ms or more");
         }
-        network = new StoreNetwork(loader, patience.toNanos() / 2);
+        network = new StoreNetwork(loader, timeout.toNanos() / 2);
         seeds = members.stream().map(network::introduce).toList();
         if (seeds.isEmpty() || Set.copyOf(seeds).size() < seeds.size()) {
             throw new IllegalArgumentException("the members are " + seeds + "; allowed: one or more, each once");
         }
-        rounds = new Rounds(network, SystemTime.INSTANCE, SystemTime.INSTANCE, new SecureRandom(), patience.toNanos());
+        rounds = new Rounds(network, SystemTime.INSTANCE, SystemTime.INSTANCE, new SecureRandom(), timeout.toNanos());
         proposer = new Proposer(rounds, seeds, Membership::isMajority);
         reconfiguration = new Reconfiguration(rounds, proposer);
     }
@@ -99,21 +99,21 @@ public final class Quorum implements AutoCloseable {
         }
     }
 
-    /** As {@link #open(List, Duration, ClassLoader)}, with {@link #PATIENCE} and the thread's class loader. */
+    /** As {@link #open(List, Duration, ClassLoader)}, with {@link #MAX_WAIT} and the thread's class loader. */
     public static Quorum open(List<String> members) {
-        return open(members, PATIENCE, Thread.currentThread().getContextClassLoader());
+        return open(members, MAX_WAIT, Thread.currentThread().getContextClassLoader());
     }
 
     /**
      * Opens an existing quorum, without contacting its members.
      *
      * @param members folders and database URLs; one reachable member suffices to learn the current membership
-     * @param patience the timeout of an operation
+     * @param timeout the timeout of an operation
      * @param loader where drivers are found; null for the runtime's
      * @throws IllegalArgumentException if an address cannot be used
      */
-    public static Quorum open(List<String> members, Duration patience, @Nullable ClassLoader loader) {
-        return new Quorum(members, patience, loader);
+    public static Quorum open(List<String> members, Duration timeout, @Nullable ClassLoader loader) {
+        return new Quorum(members, timeout, loader);
     }
 
     /** The value of a name; null if it has none. */

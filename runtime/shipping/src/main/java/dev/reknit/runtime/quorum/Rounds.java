@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 /**
  * Broadcasts requests to members, and retries failed operations.
  *
- * @param patienceNanos the timeout of an operation, including its retries
+ * @param timeoutNanos the timeout of an operation, including its retries
  */
-record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator random, long patienceNanos) {
+record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator random, long timeoutNanos) {
     /** The ratio of the operation's timeout to the longest pause before the first retry. */
-    private static final int PAUSES_IN_PATIENCE = 1000;
+    private static final int PAUSES_IN_MAX_WAIT = 1000;
 
     private static final int MAX_DOUBLINGS = 5;
 
@@ -35,7 +35,7 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
         Map<String, Reply> replies = new LinkedHashMap<>();
         places.forEach(each -> replies.put(each, Reply.SILENCE));
         Runnable end = () -> result.complete(copy(replies));
-        Scheduler.Cancellable timeout = scheduler.schedule(patienceNanos / 2, end);
+        Scheduler.Cancellable timeout = scheduler.schedule(timeoutNanos / 2, end);
         for (String place : places) {
             network.send(place, request, reply -> {
                 synchronized (replies) {
@@ -99,14 +99,14 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
             } else if (isOverdue(began)) {
                 result.completeExceptionally(new QuorumException(String.valueOf(failure.getMessage())));
             } else {
-                long pause = random.nextLong((patienceNanos / PAUSES_IN_PATIENCE) << Math.min(retries, MAX_DOUBLINGS));
+                long pause = random.nextLong((timeoutNanos / PAUSES_IN_MAX_WAIT) << Math.min(retries, MAX_DOUBLINGS));
                 var unusedHandle = scheduler.schedule(pause, () -> persist(attempt, began, retries + 1, result));
             }
         });
     }
 
     boolean isOverdue(long began) {
-        return clock.nanoTime() - began >= patienceNanos;
+        return clock.nanoTime() - began >= timeoutNanos;
     }
 
     /** Describes the problem of each member that cannot vote. */

@@ -192,7 +192,7 @@ final class Shipping implements ShippingListener {
 
         logWorker.start();
         boolean reached =
-                awaitOrNoteHang(firstContact, needsSite ? settings.patience().toNanos() : OPTIONAL_WAIT_NANOS);
+                awaitOrNoteHang(firstContact, needsSite ? settings.timeout().toNanos() : OPTIONAL_WAIT_NANOS);
         check();
         if (needsSite && !reached) {
             throw new IOException(describeTrouble(), trouble);
@@ -344,7 +344,7 @@ final class Shipping implements ShippingListener {
                 boolean waitsForSite = isLeaseSatisfied();
                 // A site that makes progress without failures may take any time.
                 long waited = waitsForSite && trouble == null ? silentNanos(began) : System.nanoTime() - began;
-                if (waited > settings.patience().toNanos()) {
+                if (waited > settings.timeout().toNanos()) {
                     fail(waitedTooLong(waitsForSite));
                 } else if (waitsForSite) {
                     logWorker.wake();
@@ -549,7 +549,7 @@ final class Shipping implements ShippingListener {
     }
 
     private StoreFailedException waitedTooLong(boolean waitsForSite) {
-        return rejection("calls have waited " + Nanos.text(settings.patience().toNanos()) + " for "
+        return rejection("calls have waited " + Nanos.text(settings.timeout().toNanos()) + " for "
                 + (waitsForSite ? site + ": " + describeTrouble() : "a majority of the quorum to renew its lease"));
     }
 

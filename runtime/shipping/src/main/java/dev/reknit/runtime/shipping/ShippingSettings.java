@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param every the longest pause between shipments
  * @param maxLossNanos the maximum age of an acknowledged record that the site lacks; {@link Long#MAX_VALUE} if calls
  *     never wait
- * @param patience how long a call waits for the site or the lease before the store fails
+ * @param timeout how long a call waits for the site or the lease before the store fails
  * @param guard the quorum whose lease the store needs, if any
  * @param backups the folder of the store's backups; null if it has none, or they are remote
  * @param grace how long the site retains superseded states
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record ShippingSettings(
         Duration every,
         long maxLossNanos,
-        Duration patience,
+        Duration timeout,
         Terms.Guard guard,
         @Nullable Path backups,
         Duration grace,

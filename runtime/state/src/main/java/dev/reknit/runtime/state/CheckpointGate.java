@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The first call reads the annotations into a {@link CheckpointPlan}. An ordinary call then joins the thread's
  * database transaction if its object takes part in those (most queries do not). It reserves its pooled connections,
  * locks the receiver, and opens the scope. Connections come first, because their holders may be waiting for the lock.
- * An atomic call uses the {@code open} method with {@link HeldLocks}, and its transaction, called {@code unit}, takes
- * the locks instead. An ordinary call within a transaction locks its receiver, and leaves the lock to the transaction.
+ * An atomic call uses the {@code open} method with {@link HeldLocks}, and its transaction
+ * takes the locks instead. An ordinary call within a transaction locks its receiver, and leaves the lock to the
+ * transaction.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -167,21 +168,21 @@ public final class CheckpointGate {
         if (log.isBusy()) {
             return Scope.UNGUARDED;
         }
-        HeldLocks unit = log.transaction();
+        HeldLocks transaction = log.transaction();
         InstanceLock lock = InstanceLock.of(self);
-        if (unit != null) {
-            unit.beforeNestedCall(self, lock, plan.site());
+        if (transaction != null) {
+            transaction.beforeNestedCall(self, lock, plan.site());
         }
         int heldBefore = lock.getHoldCount(); // The end of the call, or a failure here, returns to this count.
         LogScope scope;
         try {
-            if (plan.readOnly() && unit == null) { // Within a transaction, even a read excludes other processes.
+            if (plan.readOnly() && transaction == null) { // Within a transaction, even a read excludes other processes.
                 lock.enterToRead(self, plan.site());
             } else {
                 lock.enter(self, plan.site());
             }
-            if (unit != null && heldBefore == 0) {
-                lock.holder(unit); // The transaction keeps the lock after this call.
+            if (transaction != null && heldBefore == 0) {
+                lock.holder(transaction); // The transaction keeps the lock after this call.
             }
             scope = log.open(plan, self, lock);
             scope.heldBefore = heldBefore;
@@ -223,41 +224,44 @@ public final class CheckpointGate {
      *
      * @param self the receiver; null if the method is static
      * @param arguments the arguments, of which the durable ones are locked; may be null if all are primitives
-     * @param unit this thread's {@linkplain HeldLocks#current current} transaction, or a new one that ends with this
-     *     call
+     * @param transaction this thread's {@linkplain HeldLocks#current current} transaction, or a new one that ends with
+     *     this call
      * @throws dev.reknit.StateCaptureException if an object cannot be captured
      * @throws dev.reknit.CheckpointDeadlockException if waiting for an object would deadlock
      * @throws dev.reknit.LockTimeoutException if an object was not released in time
      * @throws IllegalStateException if called within a checkpointed method that is not atomic
      */
-    public Scope open(@Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
+    public Scope open(@Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks transaction) {
         Optional<CheckpointPlan> known = linkedPlan();
-        return known.isEmpty() ? Scope.UNGUARDED : openAtomic(known.get(), self, arguments, unit);
+        return known.isEmpty() ? Scope.UNGUARDED : openAtomic(known.get(), self, arguments, transaction);
     }
 
     /**
      * Opens a scope around an atomic call. The scope has no lock of its own: the transaction holds all locks.
      *
      * @param self null if the method is static
-     * @param unit this thread's transaction, or a new one that ends with this scope
+     * @param transaction this thread's transaction, or a new one that ends with this scope
      * @throws IllegalStateException if the transaction is new, and the rollback of an open scope could undo it
      */
     private static Scope openAtomic(
-            CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
+            CheckpointPlan plan,
+            @Nullable Object self,
+            @Nullable Object @Nullable [] arguments,
+            HeldLocks transaction) {
         UndoLog log = UndoLog.ofThread();
         if (log.isBusy()) { // As in lockAndOpen.
             return Scope.UNGUARDED;
         }
         ScopeHeadroom.require();
-        unit.setLockTimeoutIfAbsent(plan.lockNanos());
-        boolean beginsTransaction = log.transaction() != unit;
+        transaction.setLockTimeoutIfAbsent(plan.lockNanos());
+        boolean beginsTransaction = log.transaction() != transaction;
         if (beginsTransaction) {
             refuseIfNested(log, plan);
-            log.beginTransaction(unit);
+            log.beginTransaction(transaction);
         }
         LogScope scope;
         try {
-            unit.enter(self, arguments, plan.site());
+            transaction.enter(self, arguments, plan.site());
             scope = log.open(plan, self, /* lock= */ null);
         } catch (Throwable failure) {
             if (beginsTransaction) {

@@ -91,7 +91,7 @@ record CheckpointPlan(
                 resultsToRollBack(method, atomic.rollBackFailedResult()),
                 atomic.arguments(),
                 /* readOnly= */ false,
-                ReadDurability.SAFE,
+                ReadDurability.DURABLE,
                 Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
                 new CaptureLayouts(lookup),
                 ThreadWrites.hasUseBarriers(lookup.lookupClass()),
@@ -175,7 +175,7 @@ record CheckpointPlan(
     /** Only a method with its own {@code @Checkpointed} waits, not one that has it from its class. */
     private static ReadDurability readDurabilityOfCheckpointed(GuardedMethod method) {
         if (method.isOfMethod(Checkpointed.class)) {
-            return ReadDurability.SAFE;
+            return ReadDurability.DURABLE;
         }
         return method.method().getReturnType() == void.class ? ReadDurability.VOID : ReadDurability.VALUE;
     }
@@ -225,7 +225,7 @@ record CheckpointPlan(
                 rejects,
                 /* arguments= */ false,
                 /* readOnly= */ false,
-                ReadDurability.SAFE,
+                ReadDurability.DURABLE,
                 defaultLockTimeout,
                 layouts,
                 hasUseBarriers,

@@ -205,8 +205,8 @@ abstract class CopyingScope extends Scope {
         if (object instanceof Record && isImmutableRecord(object) && !log.newObjects.mayBeReplayed()) {
             return;
         }
-        HeldLocks unit = log.transaction();
-        if (unit != null && unit.skipsCopiesOnRead && depth == 0) {
+        HeldLocks transaction = log.transaction();
+        if (transaction != null && transaction.skipsCopiesOnRead && depth == 0) {
             return;
         }
         // A synchronized view needs no copy if a tracked collection behind it logs the changes. A call that may be

@@ -96,10 +96,10 @@ public final class EntryCursor {
     }
 
     /**
-     * Returns the {@linkplain NewObjects birth} of the changed object. Of the entries for fields, only the oldest shows
+     * Returns the {@linkplain NewObjects creation} of the changed object. Of the entries for fields, only the oldest shows
      * it.
      */
-    public long birth() {
+    public long creation() {
         if (isOfFields()) {
             return log.numbers[endOfNumbers - 2];
         }

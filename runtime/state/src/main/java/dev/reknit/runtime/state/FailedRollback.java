@@ -68,11 +68,14 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
         return cause != null && depth >= scope.depth;
     }
 
-    /** Throws if a commit could include the changes of a failed call, and then rolls back the unit's participants. */
-    void checkCommit(@Nullable HeldLocks unit) {
+    /**
+     * Throws if a commit could include the changes of a failed call, and then rolls back the transaction's
+     * participants.
+     */
+    void checkCommit(@Nullable HeldLocks transaction) {
         if (cause != null) {
-            if (unit != null) {
-                unit.takeBack();
+            if (transaction != null) {
+                transaction.rollBack();
             }
             throw new StateRestoreException(
                     "The call cannot commit, because a nested call has failed and could not be rolled back."
@@ -91,17 +94,18 @@ final class FailedRollback implements ChangedObjects, Consumer<InstanceLock> {
         if (scope.depth == 0) {
             cause = null;
         }
-        HeldLocks unit = log.transaction();
+        HeldLocks transaction = log.transaction();
         CommitListener listener = scope.listener();
         // The enclosing scope of a replicated call publishes its effects before it commits.
-        boolean exposesState = listener != null && unit == null && (scope.heldBefore == 0 || listener.isReplicated());
+        boolean exposesState =
+                listener != null && transaction == null && (scope.heldBefore == 0 || listener.isReplicated());
         if (scope.depth == 0 || exposesState) {
             unreportedSite = scope.plan == null ? null : scope.plan.site();
             unreportedCause = error;
             if (lock != null) {
                 accept(lock);
-            } else if (unit != null) {
-                unit.forEachLock(this);
+            } else if (transaction != null) {
+                transaction.forEachLock(this);
             }
             abandonOtherOwners(scope);
         }

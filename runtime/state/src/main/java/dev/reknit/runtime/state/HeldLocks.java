@@ -40,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  * class, {@code heldBefore} is the thread's hold count before a call took the lock; 0 means that the lock is new to the
  * transaction.
  *
- * <p>Other classes call the transaction a <i>unit</i>.
- * Not thread-safe.
+ * <p>Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -104,7 +103,7 @@ public abstract class HeldLocks {
 
     /** Returns the locks of this thread's transaction, or null outside a transaction. */
     public static @Nullable HeldLocks current() {
-        return UndoLog.unitOfThread();
+        return UndoLog.transactionOfThread();
     }
 
     /**
@@ -149,7 +148,7 @@ public abstract class HeldLocks {
     protected abstract void commit(UndoLog log);
 
     /** Called before the rollback, when the outermost call has failed or its result was rejected. Must not throw. */
-    protected abstract void takeBack();
+    protected abstract void rollBack();
 
     /**
      * Lets the transaction count the nested calls that have changed an object which {@linkplain
@@ -307,7 +306,7 @@ public abstract class HeldLocks {
         try {
             while (!lock.tryLock()) {
                 Thread owner = lock.owner();
-                boolean isHeldByCall = owner != null && (!isBackground.test(owner) || lock.isHeldByUnit());
+                boolean isHeldByCall = owner != null && (!isBackground.test(owner) || lock.isHeldByTransaction());
                 if (isHeldByCall) {
                     return false;
                 }
@@ -386,7 +385,7 @@ public abstract class HeldLocks {
             if (hasUndoneChanges) {
                 locks.get(i).changed();
             }
-            locks.get(i).notifyLeaving(ReadDurability.SAFE, /* site= */ null);
+            locks.get(i).notifyLeaving(ReadDurability.DURABLE, /* site= */ null);
             locks.get(i).leave(/* heldBefore= */ 0);
         }
         locks.clear();
@@ -405,7 +404,7 @@ public abstract class HeldLocks {
             CrossProcessLock crossProcessLock = locks.get(i).crossProcessLock();
             if (crossProcessLock != null && crossProcessLock.followsSavepoints()) {
                 InstanceLock lock = locks.remove(i);
-                lock.notifyLeaving(ReadDurability.SAFE, /* site= */ null);
+                lock.notifyLeaving(ReadDurability.DURABLE, /* site= */ null);
                 lock.leave(/* heldBefore= */ 0);
                 crossProcessLock.leaveRolledBack();
                 trackers.clear(); // The later locks have moved, so holds() indexes them again.

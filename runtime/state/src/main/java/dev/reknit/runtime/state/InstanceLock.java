@@ -194,9 +194,11 @@ public final class InstanceLock extends ReentrantLock {
      * timeout.
      */
     private void enterShared(CrossProcessLock shared, Object object, Site site) {
-        HeldLocks unit = HeldLocks.current();
+        HeldLocks transaction = HeldLocks.current();
         try {
-            shared.enter(unit == null ? NOT_ATOMIC : unit.lockTimeoutNanos(), () -> acquireLocally(object, site));
+            shared.enter(
+                    transaction == null ? NOT_ATOMIC : transaction.lockTimeoutNanos(),
+                    () -> acquireLocally(object, site));
         } catch (Throwable failure) {
             leave(/* heldBefore= */ 0); // The cross-process lock may fail after it has taken the lock.
             throw failure;
@@ -668,13 +670,13 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** Sets or clears the transaction that holds this lock. The caller holds the lock. */
-    void holder(@Nullable HeldLocks unit) {
+    void holder(@Nullable HeldLocks transaction) {
         assert isHeldByCurrentThread();
-        HOLDER.lazySet(this, unit);
+        HOLDER.lazySet(this, transaction);
     }
 
     /** Returns whether a transaction holds this lock. */
-    public boolean isHeldByUnit() {
+    public boolean isHeldByTransaction() {
         return holder != null;
     }
 

@@ -47,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  *       {@code undone} is set, and releases the lock.
  * </ol>
  *
- * <p>A <i>unit</i> is a transaction.
- *
  * @hidden Internal; not part of the API.
  */
 public final class LogScope extends CopyingScope {
@@ -224,28 +222,28 @@ public final class LogScope extends CopyingScope {
     }
 
     @Override
-    public void succeeded(@Nullable Object result, HeldLocks unit) {
-        commitTransaction(unit, /* hasResult= */ true, result);
+    public void succeeded(@Nullable Object result, HeldLocks transaction) {
+        commitTransaction(transaction, /* hasResult= */ true, result);
     }
 
     @Override
-    public void committed(HeldLocks unit) {
-        commitTransaction(unit, /* hasResult= */ false, null);
+    public void committed(HeldLocks transaction) {
+        commitTransaction(transaction, /* hasResult= */ false, null);
     }
 
-    private void commitTransaction(HeldLocks unit, boolean hasResult, @Nullable Object result) {
+    private void commitTransaction(HeldLocks transaction, boolean hasResult, @Nullable Object result) {
         try {
             endNestedScopes();
             CheckpointPlan called = Objects.requireNonNull(plan);
             if (hasResult && rejectsOrThrows(called, result)) {
-                unit.takeBack(); // Announces the rollback.
+                transaction.rollBack(); // Announces the rollback.
                 undoAndPublish(called, null);
             } else {
                 if (touches != null) { // No scope encloses this one, so retainReported is not needed.
                     withTouches(ScopeTouches::report);
                 }
-                checkCommit(unit);
-                unit.commit(log);
+                checkCommit(transaction);
+                transaction.commit(log);
             }
         } catch (Throwable failure) {
             undoIfPlanSelects(failure);
@@ -267,7 +265,7 @@ public final class LogScope extends CopyingScope {
             }
             withTouches(ScopeTouches::report);
             withTouches(ScopeTouches::retainReported);
-            checkCommit(/* unit= */ null);
+            checkCommit(/* transaction= */ null);
             if (depth > 0) {
                 log.scope(depth - 1).compensations.add(journal);
             }
@@ -337,7 +335,7 @@ public final class LogScope extends CopyingScope {
             endNestedScopes();
             bodyReturned();
             if (log.transaction() == null) { // A transaction checks at its commit.
-                log.failedRollback.checkCommit(/* unit= */ null);
+                log.failedRollback.checkCommit(/* transaction= */ null);
             }
         } catch (Throwable failure) {
             failed(failure);
@@ -397,8 +395,8 @@ public final class LogScope extends CopyingScope {
         return log.transaction() == null && (isJournaled || (listener() != null && outermostOnItsObject() == this));
     }
 
-    private void checkCommit(@Nullable HeldLocks unit) {
-        log.failedRollback.checkCommit(unit);
+    private void checkCommit(@Nullable HeldLocks transaction) {
+        log.failedRollback.checkCommit(transaction);
         if (log.completion != null) {
             log.completion.beforeCommit(log, startPosition);
         }
@@ -414,9 +412,9 @@ public final class LogScope extends CopyingScope {
             why = "it has changed its object, but is @Checkpointed(readOnly = true). Make the change in another method,"
                     + " or remove readOnly";
         }
-        HeldLocks unit = log.transaction();
-        if (why == null && lock != null && unit != null) {
-            why = unit.refusalOfChanges(listener());
+        HeldLocks transaction = log.transaction();
+        if (why == null && lock != null && transaction != null) {
+            why = transaction.refusalOfChanges(listener());
         }
         if (why != null && isChanged()) {
             CheckpointPlan called = Objects.requireNonNull(plan);
@@ -474,7 +472,8 @@ public final class LogScope extends CopyingScope {
         CommitListener listener = listener();
         if (environment.wants(Event.StateRestored.class)
                 && (!failures.isEmpty() || listener == null || listener.reportsRollback())) {
-            Site site = log.transaction() instanceof HeldLocks unit ? unit.shownAs(plan.site()) : plan.site();
+            Site site =
+                    log.transaction() instanceof HeldLocks transaction ? transaction.shownAs(plan.site()) : plan.site();
             environment.publish(
                     new Event.StateRestored(site, restored, failure, RestoreFailure.paths(failures)), failure);
         }
@@ -617,15 +616,15 @@ public final class LogScope extends CopyingScope {
                 ChangeTracker.committed(log, 0);
             }
         }
-        HeldLocks unit = log.transaction();
-        if (unit != null && !undone && changedObjectThatJoinsTransactions()) {
-            unit.joinedCallChanged();
+        HeldLocks transaction = log.transaction();
+        if (transaction != null && !undone && changedObjectThatJoinsTransactions()) {
+            transaction.joinedCallChanged();
         }
         // Only the outermost call on an object releases its lock, and only outside a transaction.
-        if (heldBefore == 0 && held.listener() != null && unit == null) {
+        if (heldBefore == 0 && held.listener() != null && transaction == null) {
             CheckpointPlan called = Objects.requireNonNull(plan);
             // After a rollback, the caller always waits until the changes that it may have read are durable.
-            held.notifyLeaving(undone ? ReadDurability.SAFE : called.readDurability(), called.site());
+            held.notifyLeaving(undone ? ReadDurability.DURABLE : called.readDurability(), called.site());
         }
     }
 

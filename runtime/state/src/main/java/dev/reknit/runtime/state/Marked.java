@@ -17,7 +17,7 @@ public interface Marked {
     /** Sets the mark. */
     void reknit$mark(long mark);
 
-    /** Returns the {@linkplain NewObjects birth} of an object that a call has created; otherwise a lower value. */
+    /** Returns the {@linkplain NewObjects creation} of an object that a call has created; otherwise a lower value. */
     default long reknit$birth() {
         return 0;
     }

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Recognizes the arrays that the running calls have created. The innermost scope need not log its writes to its own. An
- * array has no field for its {@linkplain NewObjects birth}, so this class remembers a bounded number of them. A
+ * array has no field for its {@linkplain NewObjects creation}, so this class remembers a bounded number of them. A
  * forgotten one is logged, and restored only if it is state.
  */
 final class NewArrays {
@@ -30,7 +30,7 @@ final class NewArrays {
     private final List<Object> created = new ArrayList<>();
 
     /** For each array, the epoch of the scope that has created it. */
-    private long[] births = new long[NEWEST];
+    private long[] creations = new long[NEWEST];
 
     /** The index of the first array that was created while the log's stamp was {@code createdIn}. */
     private int first;
@@ -55,7 +55,7 @@ final class NewArrays {
         if (created.size() > NEWEST && (created.size() > MAX_ARRAYS || elements > MAX_ELEMENTS)) {
             int forgotten = created.size() - NEWEST + 1;
             created.subList(0, forgotten).clear();
-            System.arraycopy(births, forgotten, births, 0, created.size());
+            System.arraycopy(creations, forgotten, creations, 0, created.size());
             first = Math.max(0, first - forgotten);
             index = emptied(index, MAX_REUSED);
             elements = 0;
@@ -70,10 +70,10 @@ final class NewArrays {
                 addAll(each, dimensions - 1);
             }
         }
-        if (created.size() == births.length) {
-            births = Arrays.copyOf(births, 2 * births.length);
+        if (created.size() == creations.length) {
+            creations = Arrays.copyOf(creations, 2 * creations.length);
         }
-        births[created.size()] = log.scopeEpoch();
+        creations[created.size()] = log.scopeEpoch();
         created.add(array);
         elements += Array.getLength(array);
     }
@@ -81,7 +81,7 @@ final class NewArrays {
     /** Enumerates the arrays, each with whether it is older than the innermost scope. */
     void forEach(BiConsumer<Object, Boolean> to) {
         for (int i = 0; i < created.size(); i++) {
-            to.accept(created.get(i), births[i] < log.scopeEpoch());
+            to.accept(created.get(i), creations[i] < log.scopeEpoch());
         }
     }
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the objects that a running call has created. A rollback of that call makes them unreachable from the
- * state, so they log nothing for it. A tracked collection has a field for its <i>birth</i>, the epoch of its creation;
- * a woven object begins with its birth as its stamp.
+ * state, so they log nothing for it. A tracked collection has a field for its <i>creation</i>, the epoch of its creation;
+ * a woven object begins with its creation as its stamp.
  *
  * <p>An inner call does log its writes to such an object. Its entries are dropped when it returns to the creating call,
  * which goes on to write without entries. So the entries of an object always cover its latest writes without a gap.
@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class NewObjects {
-    /** Distinguishes a birth from the stamp of a saved object. */
+    /** Distinguishes a creation from the stamp of a saved object. */
     private static final long BORN = 1L << 62;
 
-    /** The flag of a birth whose object logs its writes nevertheless. */
+    /** The flag of a creation whose object logs its writes nevertheless. */
     private static final long LOGGED = 1L << 61;
 
     private final UndoLog log;
 
-    /** The birth of objects that are created while the log's stamp is {@code knownFor}, at {@code depth}. */
+    /** The creation of objects that are created while the log's stamp is {@code knownFor}, at {@code depth}. */
     private long current;
 
     private long knownFor;
@@ -59,16 +59,16 @@ public final class NewObjects {
 
     // ---- barriers
 
-    /** Returns the birth of an object that this thread creates; 0 outside of calls. */
+    /** Returns the creation of an object that this thread creates; 0 outside of calls. */
     public static long now() {
         UndoLog log = UndoLog.current();
         return log == null ? 0 : log.newObjects.refreshed().current;
     }
 
-    /** Returns whether a write to an object with this birth or stamp needs no entry. */
-    public static boolean isNew(Marked object, long birth, UndoLog log) {
+    /** Returns whether a write to an object with this creation or stamp needs no entry. */
+    public static boolean isNew(Marked object, long creation, UndoLog log) {
         ScopeSlot.checkWrite(object); // Every logged write asks this method first.
-        return birth >= BORN && log.newObjects.isNewElseNote(object, birth);
+        return creation >= BORN && log.newObjects.isNewElseNote(object, creation);
     }
 
     /** Returns whether a change of a tracked collection needs an entry. */
@@ -87,9 +87,9 @@ public final class NewObjects {
         return log.newObjects.isTemporary(collection, collection.reknit$birth());
     }
 
-    /** Like {@link #isTemporary(Marked, UndoLog)}, for any object and the birth that the call has recorded. */
-    public boolean isTemporary(@Nullable Object object, long birth) {
-        return isBornSince(log.scopeEpoch(), birth)
+    /** Like {@link #isTemporary(Marked, UndoLog)}, for any object and the creation that the call has recorded. */
+    public boolean isTemporary(@Nullable Object object, long creation) {
+        return isBornSince(log.scopeEpoch(), creation)
                 && object instanceof Marked marked
                 && !isLasting(marked)
                 && !isCalled(marked);
@@ -98,9 +98,9 @@ public final class NewObjects {
     private NewObjects refreshed() {
         if (knownFor != log.epoch() || depth != log.depth()) {
             mayBeReplayed = log.scopes().mayBeReplayed() || log.isInRepeatable();
-            long birth = log.epoch() | BORN | (mayBeReplayed ? LOGGED : 0);
+            long creation = log.epoch() | BORN | (mayBeReplayed ? LOGGED : 0);
             // Without use barriers, a rollback restores all that the call has written.
-            current = log.scopes().innermost().hasUseBarriers() ? birth : 0;
+            current = log.scopes().innermost().hasUseBarriers() ? creation : 0;
             knownFor = log.epoch();
             depth = log.depth();
         }
@@ -114,18 +114,19 @@ public final class NewObjects {
 
     /** Like {@link #isNew}, for a write that the owner of the object cannot forbid. */
     boolean isNewElseNote(Marked object) {
-        long birth = object.reknit$birth();
-        return birth >= BORN && isNewElseNote(object, birth);
+        long creation = object.reknit$birth();
+        return creation >= BORN && isNewElseNote(object, creation);
     }
 
-    private boolean isNewElseNote(Marked object, long birth) {
-        if (isUnloggedSince(log.epoch(), object, birth)) {
+    private boolean isNewElseNote(Marked object, long creation) {
+        if (isUnloggedSince(log.epoch(), object, creation)) {
             return true;
         }
-        if (log.isOfOutermostCall(epochOf(birth))) {
+        if (log.isOfOutermostCall(epochOf(creation))) {
             hasLogged = true;
-            if (epochOf(birth) < log.scopeEpoch()) {
-                log.scope(log.scopes().lastUpTo(epochOf(birth))).redundant.hasEntriesOfNew |= (birth & LOGGED) == 0;
+            if (epochOf(creation) < log.scopeEpoch()) {
+                log.scope(log.scopes().lastUpTo(epochOf(creation))).redundant.hasEntriesOfNew |=
+                        (creation & LOGGED) == 0;
                 noteIfCalled(object);
             }
         }
@@ -146,23 +147,23 @@ public final class NewObjects {
         return called != null && called.contains(object);
     }
 
-    private boolean isUnloggedSince(long epoch, Marked object, long birth) {
-        return (birth & LOGGED) == 0 && isBornSince(epoch, birth) && !isLasting(object) && !isCalled(object);
+    private boolean isUnloggedSince(long epoch, Marked object, long creation) {
+        return (creation & LOGGED) == 0 && isBornSince(epoch, creation) && !isLasting(object) && !isCalled(object);
     }
 
-    public boolean isBornSince(long epoch, long birth) {
-        return birth >= BORN && log.epochs().isWithin(epoch, epochOf(birth));
+    public boolean isBornSince(long epoch, long creation) {
+        return creation >= BORN && log.epochs().isWithin(epoch, epochOf(creation));
     }
 
-    boolean isBornInOutermostCall(long birth) {
-        return birth >= BORN && log.isOfOutermostCall(epochOf(birth));
+    boolean isBornInOutermostCall(long creation) {
+        return creation >= BORN && log.isOfOutermostCall(epochOf(creation));
     }
 
     private boolean isLasting(Marked object) {
         return ChangeTracker.hasNumber(object) || (lasting != null && lasting.contains(object));
     }
 
-    /** Returns the epoch in a birth or a stamp. */
+    /** Returns the epoch in a creation or a stamp. */
     static long epochOf(long stamp) {
         return Math.abs(stamp) & ~(BORN | LOGGED);
     }
@@ -193,21 +194,22 @@ public final class NewObjects {
             }
             if (parts != null) {
                 parts.add(object);
-            } else if (isUnloggedSince(outerStamp, object, entry.birth())) {
+            } else if (isUnloggedSince(outerStamp, object, entry.creation())) {
                 if (entry.select() == FieldsUndo.FIELDS) {
                     log.threads.restoreStamp();
                 }
                 entry.drop();
             }
         }
-        for (EntryCursor entry = new EntryCursor(log, scope.start()); entry.next(); ) { // The stamps show births again.
+        for (EntryCursor entry = new EntryCursor(log, scope.start());
+                entry.next(); ) { // The stamps show creations again.
             if (entry.undo() == TransientLog.FIELD
                     && entry.target() instanceof Marked holder
                     && isUnloggedSince(outerStamp, holder, holder.reknit$birth())) {
                 entry.drop();
             }
         }
-        scope.redundant.dropRedundant(); // Also the newer entries for those fields, which do not show the birth.
+        scope.redundant.dropRedundant(); // Also the newer entries for those fields, which do not show the creation.
     }
 
     // ---- rollback
@@ -238,7 +240,7 @@ public final class NewObjects {
         for (EntryCursor entry = new EntryCursor(log, scope.start()); entry.next(); ) {
             Object changed = entry.target() instanceof GraphSnapshot copy ? copy.root() : entry.target();
             if (changed instanceof Marked marked
-                    && isBornSince(log.scopeEpoch(), entry.isOfFields() ? entry.birth() : marked.reknit$birth())) {
+                    && isBornSince(log.scopeEpoch(), entry.isOfFields() ? entry.creation() : marked.reknit$birth())) {
                 born.add(marked);
             }
         }

@@ -70,9 +70,9 @@ public final class PoolOrder {
      * thread is in no call.
      */
     public static @Nullable Site noteUse() {
-        HeldLocks unit = HeldLocks.current();
-        if (unit != null && unit.poolUser != null) {
-            return unit.poolUser;
+        HeldLocks transaction = HeldLocks.current();
+        if (transaction != null && transaction.poolUser != null) {
+            return transaction.poolUser;
         }
         CheckpointPlan plan =
                 UndoLog.isOutside() ? null : UndoLog.ofThread().scope(0).plan();

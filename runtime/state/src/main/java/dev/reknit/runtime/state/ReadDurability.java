@@ -8,7 +8,7 @@ package dev.reknit.runtime.state;
  */
 public enum ReadDurability {
     /** The call waits. This applies if it has failed or is atomic, or its method has its own {@code @Checkpointed}. */
-    SAFE,
+    DURABLE,
 
     /** No extra wait: the call is as durable as its own journal record, or as the call of which it is an attempt. */
     JOURNALED,

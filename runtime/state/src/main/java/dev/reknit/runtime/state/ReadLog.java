@@ -26,8 +26,8 @@ public abstract class ReadLog {
     }
 
     static @Nullable ReadLog of(UndoLog log) {
-        HeldLocks unit = log.transaction();
-        return unit == null ? null : unit.reads();
+        HeldLocks transaction = log.transaction();
+        return transaction == null ? null : transaction.reads();
     }
 
     /** Called before a field of an object is read. */

@@ -246,9 +246,9 @@ public final class Rollback {
      * saved like those made outside of calls. {@code lock} is that of the receiver.
      */
     void announce(@Nullable InstanceLock lock) {
-        HeldLocks unit = log.transaction();
-        if (restored > 0 && unit != null) {
-            unit.hasUndoneChanges = true;
+        HeldLocks transaction = log.transaction();
+        if (restored > 0 && transaction != null) {
+            transaction.hasUndoneChanges = true;
         } else if (restored > 0 && lock != null) {
             lock.changed();
         }

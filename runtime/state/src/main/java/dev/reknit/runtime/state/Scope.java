@@ -27,10 +27,10 @@ public abstract class Scope {
         public void succeeded(@Nullable Object result) {}
 
         @Override
-        public void succeeded(@Nullable Object result, HeldLocks unit) {}
+        public void succeeded(@Nullable Object result, HeldLocks transaction) {}
 
         @Override
-        public void committed(HeldLocks unit) {}
+        public void committed(HeldLocks transaction) {}
     };
 
     Scope() {}
@@ -79,7 +79,7 @@ public abstract class Scope {
      *
      * @throws RuntimeException if the commit fails; all changes are rolled back then
      */
-    public abstract void succeeded(@Nullable Object result, HeldLocks unit);
+    public abstract void succeeded(@Nullable Object result, HeldLocks transaction);
 
     /**
      * Like {@link #succeeded(Object, HeldLocks)}, without a result. Called when an enclosing external transaction
@@ -87,7 +87,7 @@ public abstract class Scope {
      *
      * @throws RuntimeException if the commit fails; all changes are rolled back then
      */
-    public abstract void committed(HeldLocks unit);
+    public abstract void committed(HeldLocks transaction);
 
     /**
      * As {@link #succeeded(Object)} for the replay of a command. A command whose result a fallback has replaced is in

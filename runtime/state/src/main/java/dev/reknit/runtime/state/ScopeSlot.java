@@ -44,7 +44,7 @@ public final class ScopeSlot {
      * The number of lookups without a log after which the flag is cleared. That many lookups cost about as much as
      * clearing the flag and setting it again.
      */
-    static final int PATIENCE = 16;
+    static final int MAX_WAIT = 16;
 
     /** Whether any state has a {@link WriteGuard}. Set before that state is published; until then, barriers skip it. */
     static boolean hasWriteGuards;
@@ -75,7 +75,7 @@ public final class ScopeSlot {
      * The number of further lookups that may find no log before the flag is cleared. 0 stops the countdown. That is
      * the value while a scope is open, since a paused log is not found either; {@link UndoLog#close} resets it.
      */
-    int patience = PATIENCE;
+    int timeout = MAX_WAIT;
 
     private ScopeSlot(@Nullable Thread thread) {
         this.thread = thread;
@@ -116,7 +116,7 @@ public final class ScopeSlot {
     /** Sets the flag, before this thread opens a scope. */
     void opening() {
         setFlag();
-        patience = 0;
+        timeout = 0;
     }
 
     private static void setFlag() {
@@ -149,9 +149,9 @@ public final class ScopeSlot {
             return slot == COLLIDED ? UndoLog.ofThreadLocal() : null;
         }
         UndoLog log = slot.active;
-        if (log == null && slot.patience > 0) {
-            slot.patience--;
-            if (slot.patience == 0) {
+        if (log == null && slot.timeout > 0) {
+            slot.timeout--;
+            if (slot.timeout == 0) {
                 boolean _ = FLAG.compareAndSet(FLAGS, flagIndex(thread), SET, CLEAR);
             }
         }

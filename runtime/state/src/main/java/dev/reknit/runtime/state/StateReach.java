@@ -140,10 +140,11 @@ public final class StateReach {
                 || entry.undo() instanceof TouchUndo // Touches restores only the parts of durable objects.
                 || isDurablePart(changed, scope)) {
             return;
-        } else if (CopyRules.isOfWovenLibrary(changed) && log.newObjects.isBornSince(log.scopeEpoch(), entry.birth())) {
+        } else if (CopyRules.isOfWovenLibrary(changed)
+                && log.newObjects.isBornSince(log.scopeEpoch(), entry.creation())) {
             log.rollback().spared.add(changed); // It keeps its contents, as a new object of an unwoven library does.
             log.invalidateStamps();
-        } else if (isCreatedByACall(changed, entry.birth(), scope)) {
+        } else if (isCreatedByACall(changed, entry.creation(), scope)) {
             state(scope).add(changed);
         } else if (entry.undo() != ArrayLog.WHOLE || ArrayLog.isChanged(changed, entry.firstValue())) {
             seek(changed, scope);
@@ -183,9 +184,9 @@ public final class StateReach {
     }
 
     /** Returns whether a running call has created an object. {@link NewObjects} spares those of the failed call. */
-    private boolean isCreatedByACall(Object object, long loggedBirth, LogScope scope) {
+    private boolean isCreatedByACall(Object object, long loggedCreation, LogScope scope) {
         return object instanceof Marked marked
-                && (log.newObjects.isBornInOutermostCall(loggedBirth)
+                && (log.newObjects.isBornInOutermostCall(loggedCreation)
                         || log.newObjects.isBornInOutermostCall(marked.reknit$birth()))
                 && !log.roots.isUnrestored(object, scope);
     }
@@ -210,7 +211,7 @@ public final class StateReach {
     }
 
     private boolean isCreatedByACaller(Marked object, LogScope scope) {
-        return isCreatedByACall(object, /* loggedBirth= */ 0, scope)
+        return isCreatedByACall(object, /* loggedCreation= */ 0, scope)
                 && !log.newObjects.isBornSince(log.scopeEpoch(), object.reknit$birth());
     }
 
@@ -226,8 +227,8 @@ public final class StateReach {
                 Object target = entry.target();
                 if (target != null
                         && entry.position() < scope.start()
-                        && isCreatedByACall(target, entry.birth(), scope)) {
-                    roots.add(target); // Only its oldest entry shows its birth.
+                        && isCreatedByACall(target, entry.creation(), scope)) {
+                    roots.add(target); // Only its oldest entry shows its creation.
                 }
             }
             StateSearch.withOldValues(changed, log).removeReachable(roots);

@@ -593,9 +593,9 @@ final class Touches {
     /** Refills {@code lockedStates}. Needed before use, since the call may have locked further objects. */
     private void refreshLockedStates() {
         lockedStates.clear();
-        HeldLocks unit = log.transaction();
-        if (unit != null) {
-            unit.forEachLock(addLockedState);
+        HeldLocks transaction = log.transaction();
+        if (transaction != null) {
+            transaction.forEachLock(addLockedState);
         }
         for (int i = 0; i < log.depth(); i++) {
             CommitListener listener = log.scope(i).listener();

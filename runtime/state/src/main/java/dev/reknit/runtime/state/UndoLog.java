@@ -260,7 +260,7 @@ public final class UndoLog extends EntryStack {
         initialMark = outerInitialMark;
         if (scopes.depth() == 0) {
             slot.active = null;
-            slot.patience = ScopeSlot.PATIENCE; // The flag is cleared after this many lookups that find no log.
+            slot.timeout = ScopeSlot.MAX_WAIT; // The flag is cleared after this many lookups that find no log.
             keepsRedundant = false;
             writtenValues = null;
             redo = null;
@@ -706,7 +706,7 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Returns the locks of the calling thread's transaction, or null outside a transaction. */
-    static @Nullable HeldLocks unitOfThread() {
+    static @Nullable HeldLocks transactionOfThread() {
         return LOGS.get().transaction;
     }
 

@@ -10,8 +10,8 @@
  * <h2>Terms</h2>
  *
  * <ul>
- *   <li>A <i>scope</i> is one call of a checkpointed method, from entry to exit. Scopes nest as calls do. A <i>unit</i>
- *       is the transaction of an outermost {@code @Atomic} call.
+ *   <li>A <i>scope</i> is one call of a checkpointed method, from entry to exit. Scopes nest as calls do. A
+ *       <i>transaction</i> comprises an outermost {@code @Atomic} call.
  *   <li>A <i>barrier</i> is woven code that runs at a write or read. A <i>tracked</i> object logs its own changes. An
  *       <i>untracked</i> one, such as a date, must be copied and compared.
  *   <li>A <i>part</i> is an object that is reachable from the state of a durable object. Its <i>number</i> is its id in

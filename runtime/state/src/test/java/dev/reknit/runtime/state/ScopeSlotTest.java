@@ -61,7 +61,7 @@ class ScopeSlotTest {
     /** Queries the log often enough for the flag to be cleared, if that is permitted. */
     private static boolean staysWithoutLog() {
         boolean without = true;
-        for (int i = 0; i < 2 * ScopeSlot.PATIENCE; i++) {
+        for (int i = 0; i < 2 * ScopeSlot.MAX_WAIT; i++) {
             without &= UndoLog.current() == null;
         }
         return without;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class KilledProcessTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 3;
-    private static final int MOST_LINES = 600;
+    private static final int MAX_LINES = 600;
 
     @TempDir
     Path folder;
@@ -33,7 +33,7 @@ class KilledProcessTest {
         Random random = new Random(seed);
         long told = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            long[] acknowledged = runAndKill(round, 1 + random.nextInt(MOST_LINES));
+            long[] acknowledged = runAndKill(round, 1 + random.nextInt(MAX_LINES));
             check(round, acknowledged, "round " + round + ", seed " + seed);
             told += Arrays.stream(acknowledged).sum() + KilledWriter.THREADS;
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Client {
     private static final int FILES = 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     private final HttpClient http;
     private final int number;
@@ -114,7 +114,7 @@ final class Client {
 
     private static HttpRequest.Builder request(int port, String name) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/files/" + name))
-                .timeout(PATIENCE);
+                .timeout(MAX_WAIT);
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {

@@ -131,7 +131,7 @@ class FoundProgramsTest {
     void dateChangedAfterACheckpointInTheLog_isSavedWhenTheObjectIsReleased() throws Throwable {
         String work = "diary.work(diary.hours(%a));";
         String feel = "diary.feel(Mood.values()[%b % 2], %a);";
-        run(End.IN_GOOD_ORDER, feel, 1, 0)
+        run(End.CLEANLY, feel, 1, 0)
                 .run(End.KILLED, work, 1, 0, work, 1, 0, feel, 1, 0)
                 .run(End.KILLED, "diary.seen().setTime(%b);", 0, 5, "release diary", 0, 0)
                 .isRight();
@@ -141,7 +141,7 @@ class FoundProgramsTest {
     @Test
     void changeAfterTheLastCheckpoint_isSavedWithTheNextCall_althoughTheLogWasPruned() throws Throwable {
         run(
-                        End.IN_GOOD_ORDER,
+                        End.CLEANLY,
                         "catalog.set(%s, %b);",
                         0,
                         3,

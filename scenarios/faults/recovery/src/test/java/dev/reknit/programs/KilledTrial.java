@@ -48,7 +48,7 @@ final class KilledTrial {
             for (Leg each : plan.legs()) {
                 trial.run(each);
             }
-            trial.run(new Leg(List.of(), Leg.End.IN_GOOD_ORDER, 0, 0, 0));
+            trial.run(new Leg(List.of(), Leg.End.CLEANLY, 0, 0, 0));
         } catch (Twin.HalfDone right) {
             // The model cannot continue from here.
         }
@@ -75,7 +75,7 @@ final class KilledTrial {
             int unused = process.destroyForcibly().waitFor();
         }
         try {
-            check(lines, leg.end() == Leg.End.IN_GOOD_ORDER && process.exitValue() == 0);
+            check(lines, leg.end() == Leg.End.CLEANLY && process.exitValue() == 0);
         } catch (AssertionError wrong) {
             throw new AssertionError(
                     wrong.getMessage() + "\n" + String.join(" ", command) + "\n" + String.join("\n", lines), wrong);

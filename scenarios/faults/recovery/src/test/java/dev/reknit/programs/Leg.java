@@ -15,7 +15,7 @@ import java.util.List;
 record Leg(List<Step> steps, End end, int seed, int crashAt, int again) {
     /** How a run ends. */
     enum End {
-        IN_GOOD_ORDER,
+        CLEANLY,
         KILLED
     }
 

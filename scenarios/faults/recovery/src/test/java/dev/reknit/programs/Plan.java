@@ -32,7 +32,7 @@ record Plan(List<Integer> objects, List<Leg> legs) {
         List<Leg> legs = new ArrayList<>();
         for (int i = 2 + random.nextInt(4); i > 0; i--) {
             List<Step> steps = steps(random, program, all);
-            Leg.End end = random.nextInt(3) == 0 ? Leg.End.IN_GOOD_ORDER : Leg.End.KILLED;
+            Leg.End end = random.nextInt(3) == 0 ? Leg.End.CLEANLY : Leg.End.KILLED;
             int crashAt = random.nextInt(3) == 0 ? 1 + random.nextInt(40) : 0;
             int again = random.nextInt(5) == 0 ? 1 + random.nextInt(40) : 0;
             legs.add(new Leg(steps, end, random.nextInt(1000), crashAt, again));

@@ -36,7 +36,7 @@ final class Trial {
             run(each, before);
             before = each;
         }
-        run(new Leg(List.of(), Leg.End.IN_GOOD_ORDER, 0, 0, 0), before);
+        run(new Leg(List.of(), Leg.End.CLEANLY, 0, 0, 0), before);
     }
 
     private void run(Leg leg, Leg before) throws Throwable {
@@ -70,7 +70,7 @@ final class Trial {
             if (told.stream().noneMatch(each -> each.outcome() == Told.Outcome.UNKNOWN)) {
                 run.states(plan.objects()).forEach(this::compare);
             }
-            over = leg.end() == Leg.End.IN_GOOD_ORDER && !disk.isStruck() && end(run);
+            over = leg.end() == Leg.End.CLEANLY && !disk.isStruck() && end(run);
             run.assertNoWarnings();
             return true;
         } finally {

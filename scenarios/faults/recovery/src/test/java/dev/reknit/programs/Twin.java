@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  */
 final class Twin {
     /** Up to this many steps that are not durable are tried in all combinations of present and absent. */
-    private static final int MOST_LOOSE = 10;
+    private static final int MAX_LOOSE = 10;
 
     private final List<Integer> objects;
 
@@ -177,7 +177,7 @@ final class Twin {
 
     /** While a checkpoint is written, steps that nobody waits for may survive out of order. */
     private boolean withSome(List<Made> loose, List<Made> all, int object, String found) throws Throwable {
-        for (int kept = 1; kept < 1 << Math.min(loose.size(), MOST_LOOSE); kept++) {
+        for (int kept = 1; kept < 1 << Math.min(loose.size(), MAX_LOOSE); kept++) {
             List<Made> gone = new ArrayList<>();
             for (int i = 0; i < loose.size(); i++) {
                 if ((kept >> i & 1) == 0) {

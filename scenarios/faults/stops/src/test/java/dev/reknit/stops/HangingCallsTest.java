@@ -38,9 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SAME_THREAD)
 class HangingCallsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
-    /** Longer than {@link #PATIENCE}, so that no wait for a hanging call ends in time by itself. */
+    /** Longer than {@link #MAX_WAIT}, so that no wait for a hanging call ends in time by itself. */
     private static final String LONG_TIMEOUT = "timeout=10m";
 
     @TempDir
@@ -60,7 +60,7 @@ class HangingCallsTest {
                 maintainUnshared();
                 Account.get("shipped").add("last");
                 String standby = folder.resolve("standby").toString();
-                await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+                await().atMost(MAX_WAIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
                     Application.command(0, "standby", site.toString(), "--to", standby, "--once");
                     assertThat(Application.command(0, "list", standby)).contains("shipped");
                 });
@@ -110,7 +110,7 @@ class HangingCallsTest {
                 waitingCheckpoints.add(Checkpoints.request(cart));
             }
 
-            assertThat(Application.start(work)).succeedsWithin(PATIENCE);
+            assertThat(Application.start(work)).succeedsWithin(MAX_WAIT);
             assertThat(waitingCheckpoints).noneMatch(CompletableFuture::isDone);
         }
         waitingCheckpoints.forEach(CompletableFuture::join);
@@ -143,7 +143,7 @@ class HangingCallsTest {
 
         Teller teller = new Teller();
         try (Workflows.Serving serving = Workflows.serve(teller)) {
-            Workflows.start(() -> teller.order("order", "from", "to")).await(PATIENCE);
+            Workflows.start(() -> teller.order("order", "from", "to")).await(MAX_WAIT);
         }
         assertThat(Account.get("to").lines()).containsExactly("order");
 

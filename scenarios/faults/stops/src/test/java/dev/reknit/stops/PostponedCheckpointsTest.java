@@ -47,13 +47,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @Timeout(120)
 class PostponedCheckpointsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     @TempDir
     Path folder;
 
     private static ConditionFactory eventually() {
-        return await().atMost(PATIENCE).pollInSameThread();
+        return await().atMost(MAX_WAIT).pollInSameThread();
     }
 
     private static long written(Application application, String name) {
@@ -156,7 +156,7 @@ class PostponedCheckpointsTest {
                 Checkpoints.checkpoint(Cart.get("other")); // Follows the first attempt.
                 time.advance(Duration.ofSeconds(60));
                 assertThat(first)
-                        .failsWithin(PATIENCE)
+                        .failsWithin(MAX_WAIT)
                         .withThrowableThat()
                         .withCauseInstanceOf(LockTimeoutException.class);
 
@@ -221,10 +221,10 @@ class PostponedCheckpointsTest {
                 });
 
                 assertThat(Checkpoints.request(notebook))
-                        .failsWithin(PATIENCE)
+                        .failsWithin(MAX_WAIT)
                         .withThrowableThat()
                         .withMessageContaining("No space");
-                assertThat(Checkpoints.request(new Notebook("b"))).succeedsWithin(PATIENCE);
+                assertThat(Checkpoints.request(new Notebook("b"))).succeedsWithin(MAX_WAIT);
             }
             Checkpoints.checkpoint(notebook);
         }

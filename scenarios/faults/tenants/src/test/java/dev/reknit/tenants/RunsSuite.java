@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A run keeps its tenant, and each tenant gets its share, on any store. */
 @Tag("integration")
 abstract class RunsSuite {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration MAX_WAIT = Duration.ofSeconds(90);
     static final int BACKLOG = Boolean.getBoolean("reknit.slow") ? 10_000 : 300;
 
     final Orders orders = new Orders();
@@ -100,13 +100,13 @@ abstract class RunsSuite {
 
         for (int i = 0; i < tenants.size(); i++) {
             String key = "k" + i;
-            await().atMost(PATIENCE)
+            await().atMost(MAX_WAIT)
                     .pollInSameThread()
                     .until(() -> Workflows.find("order", key)
                             .filter(each -> each.state().hasEnded())
                             .isPresent());
             if (i % 5 != 0) {
-                assertThat(Workflows.find("order", key).orElseThrow().await(PATIENCE))
+                assertThat(Workflows.find("order", key).orElseThrow().await(MAX_WAIT))
                         .isEqualTo(tenants.get(i));
             }
         }
@@ -134,7 +134,7 @@ abstract class RunsSuite {
 
         Workflows.send("approval", "k", "go", true);
 
-        assertThat(run.await(PATIENCE)).isEqualTo("true acme");
+        assertThat(run.await(MAX_WAIT)).isEqualTo("true acme");
         restart();
         assertThatThrownBy(() -> as("globex", () -> orders.approval("k"))).hasMessageContaining("another tenant");
         assertThat(as("acme", () -> orders.approval("k"))).isEqualTo("true acme");
@@ -148,9 +148,9 @@ abstract class RunsSuite {
         WorkflowRun run = as("acme", () -> Workflows.start(() -> orders.approval("k")));
 
         if (sender.equals("acme")) {
-            assertThat(run.await(PATIENCE)).isEqualTo("true acme");
+            assertThat(run.await(MAX_WAIT)).isEqualTo("true acme");
         } else {
-            assertThatThrownBy(() -> run.await(PATIENCE)).hasMessageContaining("from another tenant");
+            assertThatThrownBy(() -> run.await(MAX_WAIT)).hasMessageContaining("from another tenant");
         }
     }
 
@@ -189,8 +189,8 @@ abstract class RunsSuite {
         WorkflowRun run = Workflows.start(this::readThreadLocal);
         OF_THREAD.remove();
 
-        assertThat(run.await(PATIENCE)).isEqualTo("acme");
-        assertThat(Workflows.start(this::readThreadLocal).await(PATIENCE)).isNull();
+        assertThat(run.await(MAX_WAIT)).isEqualTo("acme");
+        assertThat(Workflows.start(this::readThreadLocal).await(MAX_WAIT)).isNull();
     }
 
     @Test
@@ -266,12 +266,12 @@ abstract class RunsSuite {
         for (int i = 0; i < BACKLOG; i++) {
             as("noisy", () -> Workflows.start(orders::job));
         }
-        await().atMost(PATIENCE).until(() -> orders.begun.size() == places);
+        await().atMost(MAX_WAIT).until(() -> orders.begun.size() == places);
         as(tenant, () -> Workflows.start(orders::job));
 
         orders.mayEnd.release();
 
-        await().atMost(PATIENCE).until(() -> orders.begun.size() == places + 1);
+        await().atMost(MAX_WAIT).until(() -> orders.begun.size() == places + 1);
         assertThat(orders.begun).endsWith(tenant);
     }
 
@@ -287,7 +287,7 @@ abstract class RunsSuite {
 
         for (int begun = 4; begun < 60; begun++) {
             int expected = begun;
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(() -> orders.begun.size() == expected);
+            await().atMost(MAX_WAIT).pollInterval(Duration.ofMillis(2)).until(() -> orders.begun.size() == expected);
             orders.mayEnd.release();
         }
 

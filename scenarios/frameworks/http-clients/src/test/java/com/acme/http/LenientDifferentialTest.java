@@ -51,7 +51,7 @@ class LenientDifferentialTest {
     /** Longer than an attempt may take in strict mode, or than the whole call. */
     private static final long SLOW_MILLIS = Boolean.getBoolean("reknit.slow") ? 31_000 : 5_500;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
     private static final ScriptedServer.Script FAST = (exchange, number) -> reply(exchange, 200, "ok");
 
@@ -226,18 +226,18 @@ class LenientDifferentialTest {
 
         void addTimeouts(ConfigurableApplicationContext context) {
             JdkClientHttpRequestFactory jdk = new JdkClientHttpRequestFactory();
-            jdk.setReadTimeout(PATIENCE);
+            jdk.setReadTimeout(MAX_WAIT);
             SimpleClientHttpRequestFactory simple = new SimpleClientHttpRequestFactory();
-            simple.setReadTimeout(PATIENCE);
+            simple.setReadTimeout(MAX_WAIT);
             HttpComponentsClientHttpRequestFactory apache = new HttpComponentsClientHttpRequestFactory();
-            apache.setReadTimeout(PATIENCE);
+            apache.setReadTimeout(MAX_WAIT);
             for (ClientHttpRequestFactory each : List.of(jdk, simple, apache)) {
                 addSlowPost(
                         each.getClass().getSimpleName(),
                         Client.of("rest", rest(context).requestFactory(each).build()));
             }
             Map.of(
-                            "responseTimeout", HttpClient.create().responseTimeout(PATIENCE),
+                            "responseTimeout", HttpClient.create().responseTimeout(MAX_WAIT),
                             "handler",
                                     HttpClient.create()
                                             .doOnConnected(each -> each.addHandlerLast(new ReadTimeoutHandler(300))))
@@ -256,7 +256,7 @@ class LenientDifferentialTest {
                             .uri(url)
                             .retrieve()
                             .bodyToMono(String.class)
-                            .timeout(PATIENCE)
+                            .timeout(MAX_WAIT)
                             .block());
         }
 

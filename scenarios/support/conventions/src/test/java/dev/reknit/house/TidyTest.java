@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Rules for the form of the source files. */
 class TidyTest {
     /** The maximum length of a file, which should hold one idea. */
-    private static final int MOST_LINES = 800;
+    private static final int MAX_LINES = 800;
 
     private static final Pattern VAGUE_NAME = Pattern.compile(".*(Manager|Helper|Utils?|Impl)\\.java");
     private static final Pattern LEFT_TO_DO = Pattern.compile("\\b(TO[D]O|FIX[M]E)\\b");
@@ -86,7 +86,7 @@ class TidyTest {
     @Test
     void files_stayWithinTheLineLimit() {
         assertThat(JAVA)
-                .filteredOn(each -> each.lines().size() > MOST_LINES)
+                .filteredOn(each -> each.lines().size() > MAX_LINES)
                 .extracting(Source::path)
                 .isEmpty();
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The programs of {@link TwinTest} detect defects seeded into the runtime or into woven code. */
 @Tag("integration")
 class SeededDefectsTest {
-    private static final int MOST_PROGRAMS = 3_000;
+    private static final int MAX_PROGRAMS = 3_000;
     private static final long SEED = 20_261_121;
     private static final Universe COPIED = Universe.copied();
     private static final String NODE = "dev.reknit.weaver.track.twin.Node";
@@ -55,7 +55,7 @@ class SeededDefectsTest {
     void omittedCall_isDetected(Defect defect) {
         assertThat(programsUntilFound(leavingOut(defect)))
                 .as(defect + ", seed " + SEED)
-                .isLessThan(MOST_PROGRAMS);
+                .isLessThan(MAX_PROGRAMS);
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ class SeededDefectsTest {
     void omittedInverseOperation_isDetected(Collected collected) {
         assertThat(programsUntilFound(collected.withoutEntries()))
                 .as(collected + ", seed " + SEED)
-                .isLessThan(MOST_PROGRAMS);
+                .isLessThan(MAX_PROGRAMS);
     }
 
     /** A rolled-back object still claims to be logged. */
@@ -71,7 +71,7 @@ class SeededDefectsTest {
     void staleStamp_isDetected() {
         assertThat(programsUntilFound((name, classFile) -> name.equals(NODE) ? keepingStamps(classFile) : classFile))
                 .as("seed " + SEED)
-                .isLessThan(MOST_PROGRAMS);
+                .isLessThan(MAX_PROGRAMS);
     }
 
     private static byte[] keepingStamps(byte[] classFile) {
@@ -137,7 +137,7 @@ class SeededDefectsTest {
     private static int programsUntilFound(BiFunction<String, byte[], byte[]> defect) {
         Universe broken = Universe.builtWithDefect(defect);
         Random random = new Random(SEED);
-        for (int i = 0; i < MOST_PROGRAMS; i++) {
+        for (int i = 0; i < MAX_PROGRAMS; i++) {
             List<Integer> code = IntStream.range(0, 150)
                     .mapToObj(each -> random.nextInt(10_000))
                     .toList();
@@ -145,7 +145,7 @@ class SeededDefectsTest {
                 return i;
             }
         }
-        return MOST_PROGRAMS;
+        return MAX_PROGRAMS;
     }
 
     private static BiFunction<String, byte[], byte[]> leavingOut(Defect defect) {

@@ -54,7 +54,10 @@ public record DeferredCall(WorkflowVersion served, @Nullable Object[] arguments)
         return call.placeholder();
     }
 
-    /** Returns whether the lambda has left the placeholder alone. For a void workflow, Kotlin returns {@code Unit}. */
+    /**
+     * Returns whether the lambda has left the placeholder alone. For a void workflow, Kotlin returns {@code
+     * Transaction}.
+     */
     private boolean isUnchangedResult(@Nullable Object result) {
         return result == null || served.operation.method.getReturnType() == void.class || result.equals(placeholder());
     }

@@ -28,7 +28,7 @@ public final class CallingThread {
         return inOwnTransaction() || Hooks.IN_TRANSACTION.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
-    /** Runs a task when the atomic unit of this thread has ended, or now if there is none. */
+    /** Runs a task when the transaction of this thread has ended, or now if there is none. */
     public static void afterTransaction(Runnable task) {
         if (AtomicUnit.current() == null) {
             task.run();

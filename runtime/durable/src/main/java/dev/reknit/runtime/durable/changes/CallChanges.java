@@ -130,7 +130,7 @@ public final class CallChanges implements ChangedObjects {
         } catch (Throwable exhausted) {
             changedAnything();
         }
-        setSource(Source.ORDINARY); // An atomic unit reports its entries one by one.
+        setSource(Source.ORDINARY); // A transaction reports its entries one by one.
         return foundChange;
     }
 

@@ -21,7 +21,7 @@ public interface CommitView {
     }
 
     /**
-     * Compares the untracked parts that a call or an atomic unit may have changed through a reference that it obtained
+     * Compares the untracked parts that a call or a transaction may have changed through a reference that it obtained
      * earlier.
      *
      * @return whether a caller holds an object that may be a new part, which cannot be compared

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *    <tr><td>{@code changedAnything}</td><td>all parts</td><td>no</td><td>no</td></tr>
  *    <tr><td>{@code markUnlogged}</td><td>nothing</td><td>yes</td><td>yes</td></tr>
  *    <tr><td>{@code markPossiblyUnlogged}</td><td>nothing</td><td>no</td><td>yes</td></tr>
- *    <tr><td>{@code markFileStale}, {@code changedInUnit}</td><td>nothing</td><td>yes</td><td>no</td></tr>
+ *    <tr><td>{@code markFileStale}, {@code changedInTransaction}</td><td>nothing</td><td>yes</td><td>no</td></tr>
  * </table>
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
@@ -205,7 +205,7 @@ public final class PendingChanges {
     }
 
     /** Notes that a transaction has changed the state. Its commit follows, so the change is not unlogged. */
-    public void changedInUnit() {
+    public void changedInTransaction() {
         drift.markDiverged();
         markFileStale();
     }

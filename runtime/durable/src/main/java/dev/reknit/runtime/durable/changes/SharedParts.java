@@ -97,7 +97,7 @@ final class SharedParts {
                 return false;
             }
             return search(
-                    self, parts, pending::foundShared, state.object().lock().isHeldByUnit());
+                    self, parts, pending::foundShared, state.object().lock().isHeldByTransaction());
         } catch (Throwable failure) {
             pending.replaced(); // The queue was taken, so only saving the whole state is safe.
             throw failure;

@@ -84,7 +84,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
      * Notes that a transaction has committed a change. Unlike a call, a transaction can change only an object that is
      * ready. The caller holds the object's lock.
      */
-    public void changedByUnit() {
+    public void changedByTransaction() {
         assert object.isLocked();
         object.metrics().changed();
         used = true;

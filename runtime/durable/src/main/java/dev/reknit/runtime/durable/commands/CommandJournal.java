@@ -252,7 +252,7 @@ public final class CommandJournal extends CallJournal {
             if (savesReferred) {
                 referred().save(/* inOrder= */ true); // Their records become durable before this one.
             }
-            position = CheckpointAppender.append(object(), record, /* ofUnit= */ false);
+            position = CheckpointAppender.append(object(), record, /* ofTransaction= */ false);
         } catch (Throwable failure) {
             state.recordFailed(record);
             throw failure;

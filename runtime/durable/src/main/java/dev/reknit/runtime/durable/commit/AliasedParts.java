@@ -201,7 +201,7 @@ public final class AliasedParts {
     }
 
     private static boolean isRemovedByThisThread(ObjectContext object) {
-        return object.lock().isHeldByCurrentThread() && object.isRemovedInUnit();
+        return object.lock().isHeldByCurrentThread() && object.isRemovedInTransaction();
     }
 
     /**

@@ -71,7 +71,7 @@ public abstract class CallJournal implements JournalMode {
     volatile boolean isStalled;
 
     /** The last transaction that has made a journaled call before the object was first saved; null for none. */
-    private @Nullable Object callingUnit;
+    private @Nullable Object callingTransaction;
 
     /** Selects a journal mode. */
     public interface Factory {
@@ -174,12 +174,12 @@ public abstract class CallJournal implements JournalMode {
     }
 
     /** See {@code JournalOwner#calledIn}. */
-    public final void calledIn(Object unit) {
-        callingUnit = isOnlyConstructed() ? unit : null;
+    public final void calledIn(Object transaction) {
+        callingTransaction = isOnlyConstructed() ? transaction : null;
     }
 
-    final boolean hasCallIn(Object unit) {
-        return callingUnit == unit;
+    final boolean hasCallIn(Object transaction) {
+        return callingTransaction == transaction;
     }
 
     /**

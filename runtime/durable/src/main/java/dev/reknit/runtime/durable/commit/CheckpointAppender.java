@@ -16,12 +16,12 @@ public final class CheckpointAppender {
     /**
      * Appends a checkpoint, and returns the position of its last record.
      *
-     * @param ofUnit whether the checkpoint takes effect only if a transaction commits; the record of that transaction
-     *     then holds the timestamp
+     * @param ofTransaction whether the checkpoint takes effect only if a transaction commits; the record of that
+     *     transaction then holds the timestamp
      */
-    public static long append(ObjectContext object, EncodedCheckpoint checkpoint, boolean ofUnit) {
+    public static long append(ObjectContext object, EncodedCheckpoint checkpoint, boolean ofTransaction) {
         assert object.isLocked();
-        return append(object, checkpoint, ofUnit ? null : CheckpointStamp.now(/* isCopy= */ false));
+        return append(object, checkpoint, ofTransaction ? null : CheckpointStamp.now(/* isCopy= */ false));
     }
 
     /** Appends a copy of a checkpoint that is about to be written to a file, and returns the position for that file. */
@@ -46,6 +46,6 @@ public final class CheckpointAppender {
             types.add(type);
             records.add(bytes);
         });
-        return journal.checkpoint(types, records, /* ofUnit= */ stamp == null);
+        return journal.checkpoint(types, records, /* ofTransaction= */ stamp == null);
     }
 }

@@ -159,7 +159,8 @@ final class Commit implements RecordWriter {
     List<TransactionRecord.Part> spill() {
         List<TransactionRecord.Part> parts = new ArrayList<>(members.size());
         for (Member each : members) {
-            each.spilledAt = CheckpointAppender.append(each.journal.object(), each.changes(), /* ofUnit= */ true);
+            each.spilledAt =
+                    CheckpointAppender.append(each.journal.object(), each.changes(), /* ofTransaction= */ true);
             parts.add(new TransactionRecord.Part(each.log.number(), each.spilledAt));
         }
         return parts;

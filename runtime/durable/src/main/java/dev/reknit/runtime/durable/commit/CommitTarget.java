@@ -8,11 +8,11 @@ public interface CommitTarget {
     /** Returns the object's journal. Needs no lock. */
     CallJournal calls();
 
-    /** Returns whether an atomic unit has constructed the object, and nothing of it is saved yet. */
-    boolean isNewInUnit();
+    /** Returns whether a transaction has constructed the object, and nothing of it is saved yet. */
+    boolean isNewInTransaction();
 
-    /** Notes that the journal contains a committed atomic unit that changed the object. */
-    void changedByUnit();
+    /** Notes that the journal contains a committed transaction that changed the object. */
+    void changedByTransaction();
 
     /** Notes that the journal contains the outcome of the object's two-phase commit, which was unknown until now. */
     void resolved();

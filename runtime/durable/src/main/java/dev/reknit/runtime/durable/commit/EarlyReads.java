@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record is <i>awaited</i> if its call returns only once the record is durable. Such a call releases the object's
  * lock before its record is durable, so that the next calls share the fsync. Meanwhile other threads can read changes
- * that a crash would lose. A call whose outcome may depend only on durable changes ({@link ReadDurability#SAFE}) waits
+ * that a crash would lose. A call whose outcome may depend only on durable changes ({@link ReadDurability#DURABLE}) waits
  * for that record. Other reads do not, since each would wait for an fsync while the object is being written. Instead,
  * the first such read is reported, and so is the first read without the lock that overlaps a call.
  */
@@ -84,7 +84,7 @@ public final class EarlyReads {
         if (isWrite) {
             return;
         }
-        if (readDurability == ReadDurability.SAFE && isFsyncPending()) {
+        if (readDurability == ReadDurability.DURABLE && isFsyncPending()) {
             UndoLog.afterScopes(waitForFsync);
         } else if (!reportedEarlyRead && isFsyncPending()) {
             UndoLog.afterScopes(() -> reportEarlyRead(site));
@@ -116,7 +116,7 @@ public final class EarlyReads {
 
     /** Returns whether another thread holds the lock, while a call that promises durability has yet to achieve it. */
     private boolean overlapsDurableCall(InstanceLock lock) {
-        return !lock.isHeldByCurrentThread() && (holderIsDurableCall || lock.isHeldByUnit() || isFsyncPending());
+        return !lock.isHeldByCurrentThread() && (holderIsDurableCall || lock.isHeldByTransaction() || isFsyncPending());
     }
 
     /**

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * changes.
  *
  * <p>The undo log ends with the call. So if a database decides, the objects are rolled back at once, and get their new
- * state from an in-memory copy if the unit turns out to have committed. A deciding store has applied its own changes,
- * and commits them as soon as it resumes, so the objects keep their new state.
+ * state from an in-memory copy if the object transaction turns out to have committed. A deciding store has applied its
+ * own changes, and commits them as soon as it resumes, so the objects keep their new state.
  *
  * <p>{@link #suspend} starts a timer. At each expiry, {@link #resolve} asks the decider. Once that has answered,
  * {@link #apply} records the outcome in each store, and resumes the objects. Used by one thread at a time.
@@ -50,10 +50,11 @@ public final class InDoubtTransaction {
     private int reportedStores;
 
     /**
-     * An object of the in-doubt unit. This record keeps the object reachable, so that it is not recovered again from a
-     * journal that lacks the unit's outcome.
+     * An object of the in-doubt object transaction. This record keeps the object reachable, so that it is not recovered
+     * again from a journal that lacks the object transaction's outcome.
      *
-     * @param committedState the state to restore if the unit has committed; null if the object has not been rolled back
+     * @param committedState the state to restore if the object transaction has committed; null if the object has not
+     *     been rolled back
      */
     private record Suspended(
             CommitTarget target, Object self, @Nullable StateImage committedState) {
@@ -69,7 +70,7 @@ public final class InDoubtTransaction {
 
     /**
      * Suspends the objects of the prepared participants until the outcome is known, or closes them if only a restart
-     * can resolve it. Returns whether the caller has to roll the unit back in memory meanwhile.
+     * can resolve it. Returns whether the caller has to roll the object transaction back in memory meanwhile.
      */
     static boolean suspend(AtomicUnit unit, Participant decider, List<Participant> prepared) {
         InDoubtTransaction created = new InDoubtTransaction(unit, decider);
@@ -160,7 +161,8 @@ public final class InDoubtTransaction {
         if (database != null) {
             return database.isCommitted(unit.id());
         }
-        decider.awaitDecision(unit); // A store decides: the unit has committed once its record is durable.
+        decider.awaitDecision(
+                unit); // A store decides: the object transaction has committed once its record is durable.
         return true;
     }
 
@@ -191,7 +193,7 @@ public final class InDoubtTransaction {
                     suspended.committedState.fill(suspended.self);
                     AfterRecoveryStep.recovered(suspended.self);
                 }
-                suspended.target.changedByUnit();
+                suspended.target.changedByTransaction();
             }
             object.extensions().forEach(ObjectExtension::resumed);
         } catch (RuntimeException | Error failure) {

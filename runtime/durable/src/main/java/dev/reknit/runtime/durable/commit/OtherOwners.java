@@ -61,10 +61,10 @@ final class OtherOwners {
     }
 
     /**
-     * Locks the idle owners of the unwoven parts that an atomic unit has changed, so that they commit with it. Waiting
-     * for a busy owner could deadlock, so that owner commits once the unit has released its locks.
+     * Locks the idle owners of the unwoven parts that a transaction has changed, so that they commit with it. Waiting
+     * for a busy owner could deadlock, so that owner commits once the transaction has released its locks.
      *
-     * @return the parts that are saved apart from the unit
+     * @return the parts that are saved apart from the transaction
      * @throws dev.reknit.RefusedCallException if an owner has other copies, which may have changed meanwhile
      */
     static List<Object> lock(AtomicUnit unit, UndoLog log) {
@@ -87,10 +87,10 @@ final class OtherOwners {
     }
 
     /**
-     * Handles one owner of a part that a unit has changed.
+     * Handles one owner of a part that a transaction has changed.
      *
-     * @return true if the part is saved apart from the unit; false if the owner is locked now, or was not found to
-     *     contain the part
+     * @return true if the part is saved apart from the transaction; false if the owner is locked now, or was not found
+     *     to contain the part
      * @throws dev.reknit.RefusedCallException if the owner has other copies, and contains the part
      */
     private boolean lockOrLeaveToOwner(AtomicUnit unit, Object root, CommitTarget target, Object part) {
@@ -105,7 +105,7 @@ final class OtherOwners {
             return isBusy;
         }
         if (StateParts.isUsedByAnother(part, log)) {
-            return true; // The unit may only have read the part, and could not roll it back.
+            return true; // The transaction may only have read the part, and could not roll it back.
         }
         if (journal.betweenCalls(() -> journal.forCommit().has(part))) {
             throw TransactionChanges.notLocked(unit, part, owner);
@@ -193,7 +193,8 @@ final class OtherOwners {
             runWhenIdle(journal, () -> {
                 if (owner.saves()) {
                     journal.save();
-                    target.changedByUnit(); // Counts a change that is committed already, also for a journaled call.
+                    target.changedByTransaction(); // Counts a change that is committed already, also for a journaled
+                    // call.
                 }
                 return true;
             });

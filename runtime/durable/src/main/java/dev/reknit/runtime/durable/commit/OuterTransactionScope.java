@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * objects that they change stay locked, and can be rolled back, until the transaction ends. Not thread-safe.
  *
  * <p>{@link #begin} or {@link #join} attaches an instance to the transaction, which later calls {@link #commit} or
- * {@link #rollBack}. The static {@link #end} and {@link #holdLeases} serve all units, also those that an atomic call
- * ends itself.
+ * {@link #rollBack}. The static {@link #end} and {@link #holdLeases} serve all object transactions, also those that an
+ * atomic call ends itself.
  */
 public final class OuterTransactionScope implements PendingTransaction {
-    /** Holds the leases of {@code @Locked} methods until the surrounding atomic unit ends. */
+    /** Holds the leases of {@code @Locked} methods until the surrounding object transaction ends. */
     private enum Units implements TransactionWatch {
         WATCH;
 
@@ -52,13 +52,13 @@ public final class OuterTransactionScope implements PendingTransaction {
         this.scope = scope;
     }
 
-    /** Makes the units of an environment hold the leases that are acquired in them. Idempotent. */
+    /** Makes the object transactions of an environment hold the leases that are acquired in them. Idempotent. */
     public static void holdLeases(Environment environment) {
         LeaseRegistry.of(environment).watch(Units.WATCH);
     }
 
     /**
-     * Begins a unit if this thread is in a transaction; otherwise returns null.
+     * Begins an object transaction if this thread is in a transaction; otherwise returns null.
      *
      * @param gate the gate of the atomic method that is about to be called
      * @param meters the meters of that method
@@ -68,7 +68,7 @@ public final class OuterTransactionScope implements PendingTransaction {
         return transaction == null ? null : begin(transaction, gate, meters);
     }
 
-    /** Begins a unit for a method that is not atomic, if this thread is in a transaction. */
+    /** Begins an object transaction for a method that is not atomic, if this thread is in a transaction. */
     public static void join(CheckpointGate gate) {
         Environment environment = Environment.current();
         OuterTransaction transaction = Deciders.of(environment).surrounding(gate.site());
@@ -96,11 +96,11 @@ public final class OuterTransactionScope implements PendingTransaction {
     }
 
     @Override
-    public AtomicUnit unit() {
+    public AtomicUnit transaction() {
         return unit;
     }
 
-    /** Returns whether the unit can end now, because none of its calls is running. */
+    /** Returns whether the object transaction can end now, because none of its calls is running. */
     @Override
     public boolean isFree() {
         return unit.isBetweenCalls();
@@ -110,7 +110,8 @@ public final class OuterTransactionScope implements PendingTransaction {
     public void commit() {
         Runnable commit;
         try {
-            // Created within the try, so that the unit is also rolled back if there is no memory for the lambda.
+            // Created within the try, so that the object transaction is also rolled back if there is no memory for the
+            // lambda.
             commit = () -> scope.committed(unit);
             unit.applyDeferred();
         } catch (Throwable failure) {
@@ -120,7 +121,7 @@ public final class OuterTransactionScope implements PendingTransaction {
         end(unit, meters, commit);
     }
 
-    /** Commits a unit, waits until it is durable, and updates the meters and listeners. */
+    /** Commits an object transaction, waits until it is durable, and updates the meters and listeners. */
     public static void end(AtomicUnit unit, AtomicMeters meters, Runnable commit) {
         Environment environment = Environment.current();
         long startNanos = startOfCommit(environment);
@@ -163,7 +164,7 @@ public final class OuterTransactionScope implements PendingTransaction {
 
     @Override
     public void rollBack() {
-        unit.takeBack();
+        unit.rollBack();
         meters.rolledBack();
         scope.failed(new RolledBackException());
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Represents one store in the transaction of an atomic call (a {@linkplain dev.reknit.runtime.durable unit}). If the
  * store is the only participant, it writes one redo record. In a two-phase commit it logs the changes, followed by a
- * record that prepares or decides them. Used only by the unit's thread, which holds the locks of the objects.
+ * record that prepares or decides them. Used only by the transaction's thread, which holds the locks of the objects.
  *
  * <p>The <i>decider</i> is the participant whose commit decides the outcome for all. After {@link #add} for each
  * changed object, the calls depend on the store's role:
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link #finish}.
  * </ul>
  *
- * <p>In each role, {@link #takeBack} rolls back after a failure before the decision.
+ * <p>In each role, {@link #rollBack} rolls back after a failure before the decision.
  */
 final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;
@@ -51,7 +51,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     /** Encodes and appends the changes of the objects. */
     private final Commit changes;
 
-    /** The last Unit record of this transaction; null if there is none, as when a redo record has sufficed. */
+    /** The last Transaction record of this transaction; null if there is none, as when a redo record has sufficed. */
     private @Nullable TransactionRecord lastRecord;
 
     /** The position of the last record that was appended, of either kind. */
@@ -137,7 +137,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     @Override
-    public void takeBack(AtomicUnit unit) {
+    public void rollBack(AtomicUnit unit) {
         changes.abandon();
         if (lastRecord != null && lastRecord.kind() == Kind.PREPARED) {
             appendOutcome(Kind.DROPPED);
@@ -164,7 +164,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     /** Notifies the objects that their changes are in the journal and committed. */
     private void notifyCommitted() {
         changes.appended();
-        objects.forEach(CommitTarget::changedByUnit);
+        objects.forEach(CommitTarget::changedByTransaction);
         AliasedParts.release(movedParts);
     }
 
@@ -216,7 +216,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
             return false;
         }
         for (int i = 0; i < objects.size(); i++) {
-            if (objects.get(i).calls().object().isRemovedInUnit()) {
+            if (objects.get(i).calls().object().isRemovedInTransaction()) {
                 return true;
             }
         }
@@ -226,14 +226,14 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     private List<Long> removedObjectIds() {
         return objects.stream()
                 .map(each -> each.calls().object())
-                .filter(ObjectContext::isRemovedInUnit)
+                .filter(ObjectContext::isRemovedInTransaction)
                 .map(each -> each.log().number())
                 .toList();
     }
 
     /**
-     * Appends the outcome of the unit. Without this record, the deciding store is asked when this store is opened. The
-     * outcome remains valid even if the lease of a {@code @Locked} method has been lost since.
+     * Appends the outcome of the transaction. Without this record, the deciding store is asked when this store is
+     * opened. The outcome remains valid even if the lease of a {@code @Locked} method has been lost since.
      */
     void appendOutcome(Kind kind) {
         if (lastRecord != null) {
@@ -247,9 +247,9 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     private void append(TransactionRecord record) {
-        position = store.storage().append(RecordType.UNIT, record::write, Durability.ASYNC);
+        position = store.storage().append(RecordType.TRANSACTION, record::write, Durability.ASYNC);
         lastRecord = record;
-        store.index().unit(position, record);
+        store.index().transaction(position, record);
     }
 
     private static StoreException noEffectFailure(AtomicUnit unit, StoreException why) {
@@ -258,7 +258,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     // ---- an unknown outcome
 
-    /** Closes the objects, because the outcome of the unit stays unknown until a restart. */
+    /** Closes the objects, because the outcome of the transaction stays unknown until a restart. */
     @Override
     public void doubt(AtomicUnit unit) {
         for (CommitTarget each : objects) {

@@ -33,20 +33,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches the undo log for the durable objects that a transaction (a {@linkplain dev.reknit.runtime.durable unit}) has
- * changed, and enlists their stores. Rejects a change to a part of an object that the unit has not locked, because
- * other threads may have seen that change, or saved it without the unit's other changes. Not thread-safe.
+ * changed, and enlists their stores. Rejects a change to a part of an object that the transaction has not locked,
+ * because other threads may have seen that change, or saved it without the transaction's other changes. Not
+ * thread-safe.
  *
- * <p>{@link #join} runs these steps when the unit commits:
+ * <p>{@link #join} runs these steps when the transaction commits:
  *
  * <ol>
- *   <li>It locks the idle owners of changed unwoven parts. All durable objects that the unit has locked by then are the
- *       {@link #targets}, including those that it has only read.
+ *   <li>It locks the idle owners of changed unwoven parts. All durable objects that the transaction has locked by then
+ *       are the {@link #targets}, including those that it has only read.
  *   <li>{@link UnlockedParts} checks the changes to parts of the objects that are not locked.
  *   <li>The undo log passes its entries to the overridden methods. They add each part to its owner's pending changes,
  *       and the owner to the set {@link #toCommit}.
  *   <li>Four further searches extend that set by the objects whose changes the undo log does not show. A mere suspicion
- *       must not make the unit fail, so it counts only for an object that can take part in the commit: the object is
- *       still being saved, and {@link #canCommitWithOthers}.
+ *       must not make the transaction fail, so it counts only for an object that can take part in the commit: the
+ *       object is still being saved, and {@link #canCommitWithOthers}.
  *   <li>Each object in the set is added to the {@link StoreParticipant} of its store, which writes the changes later.
  * </ol>
  */
@@ -54,7 +55,7 @@ public final class TransactionChanges implements ChangedObjects {
     private final AtomicUnit unit;
 
     /**
-     * The durable objects that the unit has locked. The next two fields hold the same objects in other forms:
+     * The durable objects that the transaction has locked. The next two fields hold the same objects in other forms:
      * {@code target.calls()} is the journal of an object, and {@code journal.forCommit()} is its state.
      */
     private final List<CommitTarget> targets = new ArrayList<>(4);
@@ -69,8 +70,8 @@ public final class TransactionChanges implements ChangedObjects {
     private final Set<CallJournal> toCommit = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
     /**
-     * Whether the unit may have changed an object that is not durable itself, for {@link #enlistWithUnsavedParts}. That
-     * is so if the undo log reports such an object or an unknown one, or has skipped one as being no part.
+     * Whether the transaction may have changed an object that is not durable itself, for {@link
+     * #enlistWithUnsavedParts}. That is so if the undo log reports such an object or an unknown one, or has skipped one as being no part.
      */
     private boolean mayHaveChangedPart;
 
@@ -94,7 +95,7 @@ public final class TransactionChanges implements ChangedObjects {
     }
 
     /**
-     * Enlists the stores of all durable objects that a unit has changed.
+     * Enlists the stores of all durable objects that a transaction has changed.
      *
      * @throws IllegalStateException if one of the objects is not saved
      */
@@ -114,7 +115,7 @@ public final class TransactionChanges implements ChangedObjects {
         if (VerificationMode.isOn()) {
             found.verifyUnchanged();
         }
-        found.describeToUnit();
+        found.describeToTransaction();
     }
 
     /** If the outcome of the commit stays unknown, a reload must reset these writes, and not take them for edits. */
@@ -155,8 +156,8 @@ public final class TransactionChanges implements ChangedObjects {
 
     /**
      * Enlists each object that may have parts which no checkpoint contains yet. For such a part, passed as an argument
-     * of a command, the journal has only its value at the time of the call. The unit may have changed the part since,
-     * so the object has to commit it.
+     * of a command, the journal has only its value at the time of the call. The transaction may have changed the part
+     * since, so the object has to commit it.
      */
     private void enlistWithUnsavedParts() {
         for (CommitTarget target : targets) {
@@ -180,7 +181,7 @@ public final class TransactionChanges implements ChangedObjects {
         MovableObject movable = MovableObject.of(object.lock());
         StoreParticipant participant = new StoreParticipant(object.store());
         if (movable == null) {
-            unit.enlist(participant).add(target); // The unit may already have a participant for this store.
+            unit.enlist(participant).add(target); // The transaction may already have a participant for this store.
         } else {
             participant.add(target);
             unit.enlist(movable.participant(participant));
@@ -221,8 +222,8 @@ public final class TransactionChanges implements ChangedObjects {
         }
     }
 
-    /** Passes the number of changed objects to the unit's meters, and their names if a listener wants them. */
-    private void describeToUnit() {
+    /** Passes the number of changed objects to the transaction's meters, and their names if a listener wants them. */
+    private void describeToTransaction() {
         unit.changed(toCommit.size());
         if (Environment.current().wants(AtomicEvent.Committed.class)) {
             unit.describe(locked.stream()
@@ -236,7 +237,7 @@ public final class TransactionChanges implements ChangedObjects {
 
     /**
      * Adds the objects whose untracked parts have changed. The undo log misses a change that was made through a
-     * reference from before the unit, such as one in a field of a service.
+     * reference from before the transaction, such as one in a field of a service.
      */
     private void addUntracked() {
         for (CallJournal each : locked) {
@@ -270,19 +271,20 @@ public final class TransactionChanges implements ChangedObjects {
     }
 
     /**
-     * Adds the objects that the unit has removed. They take part in the commit so that the journal record names them.
+     * Adds the objects that the transaction has removed. They take part in the commit so that the journal record names
+     * them.
      */
     private void addRemoved() {
         for (CallJournal each : locked) {
-            if (each.object().isRemovedInUnit()) {
+            if (each.object().isRemovedInTransaction()) {
                 addChanged(each);
             }
         }
     }
 
     /**
-     * Adds the objects that exist only as constructed: those that the unit has constructed and, if it has changed any
-     * object, those that have had a journaled call, or to which a change refers.
+     * Adds the objects that exist only as constructed: those that the transaction has constructed and, if it has
+     * changed any object, those that have had a journaled call, or to which a change refers.
      */
     private void addConstructed() {
         for (int known = -1; known < toCommit.size(); ) { // An added object may refer to further ones.
@@ -290,7 +292,7 @@ public final class TransactionChanges implements ChangedObjects {
             for (CommitTarget target : targets) {
                 CallJournal each = target.calls();
                 if (!toCommit.contains(each)
-                        && (target.isNewInUnit() || (known > 0 && each.isOnlyConstructed() && isNeeded(each)))
+                        && (target.isNewInTransaction() || (known > 0 && each.isOnlyConstructed() && isNeeded(each)))
                         && canCommitWithOthers(each)) {
                     addChanged(each);
                 }
@@ -354,7 +356,9 @@ public final class TransactionChanges implements ChangedObjects {
                 array, each -> each.mayHave(array), each -> each.callChanges().changedElement(array, index));
     }
 
-    /** Omits the unchanged parts of objects that are not locked, such as an argument that the unit has only read. */
+    /**
+     * Omits the unchanged parts of objects that are not locked, such as an argument that the transaction has only read.
+     */
     @Override
     public void copied(UndoGroup all) {
         Set<Object> foreign = Collections.newSetFromMap(new IdentityHashMap<>(0));
@@ -466,7 +470,8 @@ public final class TransactionChanges implements ChangedObjects {
         boolean isCommittedByLocked = lockedOwner != null // A locked candidate contains the part.
                 || byTracker.containsKey(tracker) // Its last owner is locked, and has dropped it.
                 || (!others.isEmpty() && isInAnyLocked(part)); // It has moved before, and is now in a locked object.
-        // The remaining candidates are not locked, so the unit is rejected if one of them still contains the part.
+        // The remaining candidates are not locked, so the transaction is rejected if one of them still contains the
+        // part.
         for (ChangeTracker each : unsearched) {
             CommitView state = CommitView.of(each);
             if (state != null && UnlockedParts.lockAndSearch(state, part, unit, isCommittedByLocked)) {
@@ -486,7 +491,7 @@ public final class TransactionChanges implements ChangedObjects {
      */
     private @Nullable CallJournal searchLocked(
             Object part, @Nullable CommitView lastOwner, List<ChangeTracker> unsearched) {
-        // The unit may be moving the part out of an owner that is closed, into any locked object.
+        // The transaction may be moving the part out of an owner that is closed, into any locked object.
         boolean searchesAll = lastOwner != null && lastOwner.isClosed();
         CallJournal found = null;
         for (CallJournal each : locked) {
@@ -513,7 +518,7 @@ public final class TransactionChanges implements ChangedObjects {
     /** Counts a durable object as changed, and lets {@code addParts} add the changed parts to its state. */
     private void addChanged(CallJournal journal, Consumer<CommitView> addParts) {
         if (toCommit.add(journal)) {
-            journal.forCommit().pending().changedInUnit();
+            journal.forCommit().pending().changedInTransaction();
         }
         addParts.accept(journal.forCommit());
     }
@@ -542,7 +547,7 @@ public final class TransactionChanges implements ChangedObjects {
         return part.getClass().getSimpleName() + "@" + Integer.toHexString(System.identityHashCode(part));
     }
 
-    /** Adds the objects of which the unit has received a part that was changed by reflection. */
+    /** Adds the objects of which the transaction has received a part that was changed by reflection. */
     private void addGiven(UndoLog log) {
         for (int i = 0; i < locked.size() && !StateRoots.arguments(log).isEmpty(); i++) {
             CallJournal each = locked.get(i);

@@ -20,9 +20,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the two-phase commits ({@linkplain dev.reknit.runtime.durable units}) in which a store takes part together
- * with other stores or databases. They have nothing to do with shared stores. When the store is opened, this class
- * resolves each unit that is <i>in doubt</i>: prepared here, without a recorded outcome. It asks the unit's
+ * Manages the two-phase commits ({@linkplain dev.reknit.runtime.durable transactions}) in which a store takes part
+ * together with other stores or databases. They have nothing to do with shared stores. When the store is opened, this class
+ * resolves each transaction that is <i>in doubt</i>: prepared here, without a recorded outcome. It asks the
+ * transaction's
  * <i>decider</i>, the store or database whose commit determines the outcome. The store's own decisions stay in the
  * journal for as long as other participants may ask for them. Thread-safe.
  */
@@ -32,7 +33,7 @@ public final class TwoPhaseCommits {
     private final TransactionIndex transactionIndex;
     private final LogIndex logIndex;
 
-    /** Keeps the meters reachable, because the metrics registry does not. Null if no unit was in doubt. */
+    /** Keeps the meters reachable, because the metrics registry does not. Null if no transaction was in doubt. */
     @SuppressWarnings("unused")
     private @Nullable RecoveredMeters meters;
 
@@ -40,21 +41,24 @@ public final class TwoPhaseCommits {
         this.name = name;
         this.store = store;
         this.logIndex = logIndex;
-        this.transactionIndex = logIndex.units();
+        this.transactionIndex = logIndex.transactions();
     }
 
     /**
-     * Resolves all units that are in doubt, and lets databases forget the outcomes of those that have committed here.
+     * Resolves all transactions that are in doubt, and lets databases forget the outcomes of those that have committed
+     * here.
      *
      * @param otherStores opens a store by its name; returns null if it does not exist
-     * @throws dev.reknit.runtime.store.StoreException if a decider cannot be asked; the unit stays in doubt
+     * @throws dev.reknit.runtime.store.StoreException if a decider cannot be asked; the transaction stays in doubt
      */
     public void resolveAndForget(Function<String, @Nullable StoreContext> otherStores) {
         Deciders deciders = Deciders.of(Environment.current());
         if (!transactionIndex.inDoubt().isEmpty()) {
             settle(otherStores, deciders);
         }
-        transactionIndex.takeFinished().forEach((deciderName, units) -> letDeciderForget(deciders, deciderName, units));
+        transactionIndex
+                .takeFinished()
+                .forEach((deciderName, transactions) -> letDeciderForget(deciders, deciderName, transactions));
     }
 
     /** As {@link #resolveAndForget}, without letting the deciders forget any outcome. */
@@ -64,18 +68,18 @@ public final class TwoPhaseCommits {
         }
     }
 
-    private static void letDeciderForget(Deciders deciders, String deciderName, List<UUID> units) {
+    private static void letDeciderForget(Deciders deciders, String deciderName, List<UUID> transactions) {
         try {
             Decider database = deciders.findOwn(deciderName);
             if (database != null) {
-                database.forget(units);
+                database.forget(transactions);
             }
         } catch (StoreException notThere) {
             // The decider keeps the outcomes, which does no harm.
         }
     }
 
-    /** Asks the decider of each unit in doubt, and records the outcome durably. */
+    /** Asks the decider of each transaction in doubt, and records the outcome durably. */
     private void settle(Function<String, @Nullable StoreContext> otherStores, Deciders deciders) {
         RecoveredMeters newMeters = new RecoveredMeters(Environment.current().metrics(), name);
         meters = newMeters;
@@ -84,7 +88,7 @@ public final class TwoPhaseCommits {
             Decider database = deciders.find(deciderName);
             boolean isCommitted = database != null
                     ? database.isCommitted(each.id()) // Whether the database has committed it.
-                    : decidingStore(each, otherStores).index().units().isDecided(each.id());
+                    : decidingStore(each, otherStores).index().transactions().isDecided(each.id());
             append(each.as(isCommitted ? Kind.FINISHED : Kind.DROPPED), Durability.SYNC);
             newMeters.settled(isCommitted);
             Environment.current().publish(new AtomicEvent.Settled(name, each.method(), deciderName, isCommitted));
@@ -92,11 +96,12 @@ public final class TwoPhaseCommits {
     }
 
     /**
-     * Returns the store that decides a unit. A missing decision means rollback only in the original deciding store; a
-     * newly created store would wrongly imply a rollback.
+     * Returns the store that decides a transaction. A missing decision means rollback only in the original deciding
+     * store; a newly created store would wrongly imply a rollback.
      */
-    private StoreContext decidingStore(TransactionRecord unit, Function<String, @Nullable StoreContext> otherStores) {
-        String deciderName = unit.stores().get(0);
+    private StoreContext decidingStore(
+            TransactionRecord transaction, Function<String, @Nullable StoreContext> otherStores) {
+        String deciderName = transaction.stores().get(0);
         boolean isCustom = deciderName.startsWith(Deciders.CUSTOM_PREFIX);
         StoreContext found = isCustom ? null : otherStores.apply(deciderName);
         if (found != null) {
@@ -108,15 +113,16 @@ public final class TwoPhaseCommits {
                         + " has decided it, but no store of that name exists. Configure or bind that store first. If"
                         + " it is lost, or was a custom participant, look up the outcome yourself";
         throw new StoreException(
-                "Store " + name + " cannot be opened, because transaction " + unit.id() + " of " + unit.method()
+                "Store " + name + " cannot be opened, because transaction " + transaction.id() + " of "
+                        + transaction.method()
                         + " is in doubt: " + reason + ". Then run reknit in-doubt on this store, with --commit "
-                        + unit.id() + " or --rollback " + unit.id() + ".",
+                        + transaction.id() + " or --rollback " + transaction.id() + ".",
                 null);
     }
 
     private void append(TransactionRecord record, Durability durability) {
-        long position = store.append(RecordType.UNIT, record::write, durability);
-        logIndex.unit(position, record);
+        long position = store.append(RecordType.TRANSACTION, record::write, durability);
+        logIndex.transaction(position, record);
     }
 
     /**
@@ -133,8 +139,8 @@ public final class TwoPhaseCommits {
                 transactionIndex.forget(record.id());
             } else {
                 TransactionRecord decision = record.withoutParts();
-                last = store.append(RecordType.UNIT, decision::write, Durability.ASYNC);
-                logIndex.unit(last, decision);
+                last = store.append(RecordType.TRANSACTION, decision::write, Durability.ASYNC);
+                logIndex.transaction(last, decision);
             }
         }
         if (last > 0) {
@@ -144,6 +150,8 @@ public final class TwoPhaseCommits {
 
     private static boolean hasDurableOutcome(@Nullable StoreContext other, TransactionRecord record) {
         return other != null
-                && other.index().units().isSettled(record.id(), other.storage().durable());
+                && other.index()
+                        .transactions()
+                        .isSettled(record.id(), other.storage().durable());
     }
 }

@@ -29,7 +29,8 @@ final class UnlockedParts {
     private final UndoLog log;
 
     /**
-     * The result of {@link #changed()}. Like the next field, it is created on demand, because most units need neither.
+     * The result of {@link #changed()}. Like the next field, it is created on demand, because most transactions need
+     * neither.
      */
     private @Nullable Set<Object> changed;
 
@@ -44,7 +45,7 @@ final class UnlockedParts {
      * Checks the untracked parts that this thread has obtained or passed, according to the {@link WatchList}.
      *
      * @param savedSeparately the parts that their owners save by themselves
-     * @throws dev.reknit.RefusedCallException if the unit has changed one without the lock
+     * @throws dev.reknit.RefusedCallException if the transaction has changed one without the lock
      */
     static void check(AtomicUnit unit, UndoLog log, List<CallJournal> locked, List<Object> savedSeparately) {
         if (!WatchList.isAnyHeldByThread()) {
@@ -60,7 +61,9 @@ final class UnlockedParts {
         });
     }
 
-    /** Returns the objects that the unit has changed, among a handed-out part and the untracked parts within it. */
+    /**
+     * Returns the objects that the transaction has changed, among a handed-out part and the untracked parts within it.
+     */
     private List<Object> changedWithin(Object handedOut) {
         if (changed().isEmpty()) {
             return List.of();
@@ -75,8 +78,8 @@ final class UnlockedParts {
     }
 
     /**
-     * Rejects the unit if a changed part still belongs to the unlocked object. Searches the object's state, since the
-     * part may have left that state after it was handed out.
+     * Rejects the transaction if a changed part still belongs to the unlocked object. Searches the object's state,
+     * since the part may have left that state after it was handed out.
      */
     private static void refuseIfPart(AtomicUnit unit, Object part, CommitView unlocked, List<CallJournal> locked) {
         boolean hasLockedOwner =
@@ -87,20 +90,20 @@ final class UnlockedParts {
     }
 
     /**
-     * Returns whether a locked state counts as the owner of a part. A search misses a part that the unit has dropped
-     * from that state, and the table has no number yet for one that the unit has added, so either is enough. If the
-     * unlocked object is closed, only the search counts.
+     * Returns whether a locked state counts as the owner of a part. A search misses a part that the transaction has
+     * dropped from that state, and the table has no number yet for one that the transaction has added, so either is
+     * enough. If the unlocked object is closed, only the search counts.
      */
     private static boolean owns(CommitView locked, Object part, CommitView unlocked) {
         return (!unlocked.isClosed() && locked.table().isKnown(part)) || locked.has(part);
     }
 
     /**
-     * Returns whether a changed part is in the state of an object that the unit has not locked. The search needs that
-     * object's lock, which is obtained in one of two ways:
+     * Returns whether a changed part is in the state of an object that the transaction has not locked. The search needs
+     * that object's lock, which is obtained in one of two ways:
      *
      * <ul>
-     *   <li>If no locked object commits the change, the unit locks the object now, and waits if necessary.
+     *   <li>If no locked object commits the change, the transaction locks the object now, and waits if necessary.
      *   <li>With {@code hasLockedOwner}, the object has most likely given the part away, and waiting could deadlock a
      *       correct program. So a busy object is assumed not to contain the part. If it does, it saves the change by
      *       itself, as after a journaled call.
@@ -141,7 +144,7 @@ final class UnlockedParts {
         }
     }
 
-    /** Returns the untracked objects that the unit has changed. */
+    /** Returns the untracked objects that the transaction has changed. */
     private Set<Object> changed() {
         Set<Object> known = changed;
         if (known == null) {

@@ -53,8 +53,8 @@ final class CompactionPoint {
                 position = undecided - 1;
             }
         }
-        for (TransactionRecord unit : store.index().units().inDoubt()) {
-            for (TransactionRecord.Part each : unit.parts()) {
+        for (TransactionRecord transaction : store.index().transactions().inDoubt()) {
+            for (TransactionRecord.Part each : transaction.parts()) {
                 position = Math.min(position, each.position() - 1);
             }
         }

@@ -68,7 +68,7 @@ public interface MovableObject extends CrossProcessLock {
     boolean trySaveConstructed();
 
     /**
-     * Returns the object's participant in the commit of the unit that has locked the object.
+     * Returns the object's participant in the commit of the transaction that has locked the object.
      *
      * @param journal writes the changes to the object's journal, which is only in memory until the commit
      */

@@ -71,7 +71,7 @@ public final class ObjectContext {
     private volatile boolean isReplaceable;
 
     /** Whether the running transaction removes the object when it commits. */
-    private volatile boolean removedInUnit;
+    private volatile boolean removedInTransaction;
 
     /** Whether a container or a recovery has constructed the object, and not the application. */
     private volatile boolean provisional;
@@ -205,13 +205,13 @@ public final class ObjectContext {
     }
 
     /** Returns whether the transaction that holds the lock removes the object when it commits. */
-    public boolean isRemovedInUnit() {
-        return removedInUnit;
+    public boolean isRemovedInTransaction() {
+        return removedInTransaction;
     }
 
-    public void setRemovedInUnit(boolean removed) {
+    public void setRemovedInTransaction(boolean removed) {
         assert isLocked();
-        removedInUnit = removed;
+        removedInTransaction = removed;
     }
 
     /** Returns why the object is not ready, as a clause for messages. */

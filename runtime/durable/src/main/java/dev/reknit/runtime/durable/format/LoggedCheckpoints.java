@@ -137,7 +137,7 @@ public final class LoggedCheckpoints implements RecordReader {
     private void readPart(JournalRecord.CheckpointPart record, LoggedObject logged) {
         LoggedState complete = partAssembler.add(record); // Null until the last record of the checkpoint.
         if (complete != null && logged.isTrueAt(complete.position()) && !logged.isUndecided(complete.position())) {
-            take(complete, /* isCommit= */ record.part().ofUnit());
+            take(complete, /* isCommit= */ record.part().ofTransaction());
         }
     }
 

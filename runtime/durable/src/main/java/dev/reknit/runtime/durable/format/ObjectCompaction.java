@@ -235,7 +235,8 @@ public final class ObjectCompaction {
         if (isPassive && !carriesChanges() && (image != null || base.file() != null)) {
             clearCarried();
         }
-        long lastUnit = Math.max(previous == null ? 0 : previous.lastUnit(), logged == null ? 0 : logged.lastUnit());
+        long lastTransaction = Math.max(
+                previous == null ? 0 : previous.lastTransaction(), logged == null ? 0 : logged.lastTransaction());
         boolean hasFloor = floor != PackedObject.CONTINUES; // The floor of a continuation is a marker, not a position.
         return new PackedObject(
                 identity,
@@ -244,7 +245,7 @@ public final class ObjectCompaction {
                 supersededFile,
                 /* last= */ hasFloor ? Math.max(floor, lastRecord()) : lastRecord(),
                 lastChangeMillis,
-                lastUnit,
+                lastTransaction,
                 image,
                 List.copyOf(carried),
                 mayHaveMessages || carriesChanges());
@@ -269,7 +270,8 @@ public final class ObjectCompaction {
     }
 
     /**
-     * Copies a record into the entry. Of a redo record, only this object's section is kept; of a unit record, nothing.
+     * Copies a record into the entry. Of a redo record, only this object's section is kept; of a transaction record,
+     * nothing.
      */
     private void carry(JournalRecord record, int type, ByteBuffer data) {
         noteTime(record);
@@ -280,7 +282,7 @@ public final class ObjectCompaction {
                     addCarried(position, type, redo.commit().only(each));
                 }
             }
-        } else if (!(record instanceof JournalRecord.Unit)) {
+        } else if (!(record instanceof JournalRecord.Transaction)) {
             addCarried(
                     position,
                     type,

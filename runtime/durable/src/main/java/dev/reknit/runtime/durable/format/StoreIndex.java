@@ -95,8 +95,8 @@ public final class StoreIndex implements StoredClasses {
             }
             JournalRecord record = JournalRecord.read(position, type, data);
             // Packs replace only the records of objects. The index still needs the clean shutdowns (Run), and the
-            // outcomes of transactions (Unit), which other stores may ask for.
-            if (isPastPacks || record instanceof JournalRecord.Run || record instanceof JournalRecord.Unit) {
+            // outcomes of transactions, which other stores may ask for.
+            if (isPastPacks || record instanceof JournalRecord.Run || record instanceof JournalRecord.Transaction) {
                 log.read(record);
             }
             finder.read(record);

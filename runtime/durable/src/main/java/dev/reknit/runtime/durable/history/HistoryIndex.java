@@ -133,9 +133,9 @@ final class HistoryIndex {
             case JournalRecord.Erasure erasure -> erasures.putAll(erasure.tombstones());
             case JournalRecord.Abort abort ->
                 find(abort.object()).ifPresent(object -> object.addAbort(abort.target(), position));
-            case JournalRecord.Unit outcome
-            when outcome.unit().kind().isKept() -> { // The transaction has committed.
-                for (TransactionRecord.Part each : outcome.unit().parts()) {
+            case JournalRecord.Transaction outcome
+            when outcome.transaction().kind().isKept() -> { // The transaction has committed.
+                for (TransactionRecord.Part each : outcome.transaction().parts()) {
                     find(each.object()).ifPresent(object -> object.addCommit(each.position(), position));
                 }
             }
@@ -211,7 +211,7 @@ final class HistoryIndex {
         ObjectHistory.Logged begun = part.isLast() ? incomplete.remove(part.object()) : null;
         if (begun != null) {
             // A transaction's checkpoint is valid only from its commit, which ObjectHistory.addCommit fills in.
-            long committedAt = part.ofUnit() ? Long.MAX_VALUE : position;
+            long committedAt = part.ofTransaction() ? Long.MAX_VALUE : position;
             completed.accept(
                     new ObjectHistory.Logged(begun.first(), position, begun.base(), begun.isCopy(), committedAt));
         }

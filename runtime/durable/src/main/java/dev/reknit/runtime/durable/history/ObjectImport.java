@@ -119,8 +119,8 @@ public final class ObjectImport {
         store.read(
                 Math.max(store.first(), begunAt),
                 (position, type, data) -> isEndMark.set(position > begunAt
-                        && JournalRecord.read(position, type, data) instanceof JournalRecord.Unit outcome
-                        && outcome.unit().method().equals(ENDS)));
+                        && JournalRecord.read(position, type, data) instanceof JournalRecord.Transaction outcome
+                        && outcome.transaction().method().equals(ENDS)));
         return isEndMark.get();
     }
 
@@ -141,9 +141,9 @@ public final class ObjectImport {
             if (!isNew) {
                 folder.begin(Math.max(1, store.durable()) + " " + task);
             }
-            appendUnit(store, BEGINS, isNew ? List.of() : existingObjects(states));
+            appendTransaction(store, BEGINS, isNew ? List.of() : existingObjects(states));
             states.forEach(each -> recreate(store, each));
-            appendUnit(store, ENDS, List.of());
+            appendTransaction(store, ENDS, List.of());
             deleteObsolete(store);
         }
         folder.finish();
@@ -169,16 +169,16 @@ public final class ObjectImport {
 
     // ---- writing states; also used by other classes
 
-    private static void appendUnit(Store store, String name, List<TransactionRecord.Part> parts) {
-        long _ = store.append(RecordType.UNIT, unit(name, parts)::write, Durability.SYNC);
+    private static void appendTransaction(Store store, String name, List<TransactionRecord.Part> parts) {
+        long _ = store.append(RecordType.TRANSACTION, transaction(name, parts)::write, Durability.SYNC);
     }
 
     /** Returns the transaction record that binds together the objects of one restore. */
     public static TransactionRecord restoring(List<TransactionRecord.Part> parts) {
-        return unit(BEGINS, parts);
+        return transaction(BEGINS, parts);
     }
 
-    private static TransactionRecord unit(String name, List<TransactionRecord.Part> parts) {
+    private static TransactionRecord transaction(String name, List<TransactionRecord.Part> parts) {
         return new TransactionRecord(
                 TransactionRecord.Kind.DECIDED, new UUID(0, 0), System.currentTimeMillis(), name, List.of(), parts);
     }
@@ -241,7 +241,7 @@ public final class ObjectImport {
             types.add(type);
             records.add(bytes);
         });
-        store.writeSnapshot(journal.checkpoint(types, records, /* ofUnit= */ false), file -> {
+        store.writeSnapshot(journal.checkpoint(types, records, /* ofTransaction= */ false), file -> {
             file.add(CheckpointHeader.TYPE, header::write);
             state.values((type, bytes) -> file.add(type, to -> to.put(bytes)));
         });

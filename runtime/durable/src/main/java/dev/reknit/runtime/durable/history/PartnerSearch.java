@@ -50,10 +50,10 @@ final class PartnerSearch {
         Set<Long> numbers = object.numbers();
         boolean[] any = {false};
         journal.read(after + 1, record -> {
-            TransactionRecord unit = unit(record);
-            any[0] |= unit != null
-                    && unit.parts().size() > 1
-                    && unit.parts().stream().anyMatch(each -> numbers.contains(each.object()));
+            TransactionRecord transaction = transaction(record);
+            any[0] |= transaction != null
+                    && transaction.parts().size() > 1
+                    && transaction.parts().stream().anyMatch(each -> numbers.contains(each.object()));
         });
         return any[0];
     }
@@ -68,22 +68,24 @@ final class PartnerSearch {
             Identity identity, ObjectHistory object, Recipe state, BiFunction<ObjectHistory, Long, Recipe> stateAt) {
         Map<ObjectHistory, Recipe> rolledBack = new LinkedHashMap<>(Map.of(object, state));
         journal.read(after + 1, record -> {
-            TransactionRecord unit = unit(record);
-            if (unit == null
-                    || !unit.kind().isKept()
-                    || unit.parts().stream()
+            TransactionRecord transaction = transaction(record);
+            if (transaction == null
+                    || !transaction.kind().isKept()
+                    || transaction.parts().stream()
                             .noneMatch(each -> rolledBack.containsKey(
                                     index.find(each.object()).orElse(null)))) {
                 return;
             }
-            if (!unit.stores().isEmpty()) {
+            if (!transaction.stores().isEmpty()) {
                 throw refusedForPartner(
-                        identity, unit, String.join(", ", unit.stores()) + ", which is outside of its store");
+                        identity,
+                        transaction,
+                        String.join(", ", transaction.stores()) + ", which is outside of its store");
             }
-            for (TransactionRecord.Part each : unit.parts()) {
+            for (TransactionRecord.Part each : transaction.parts()) {
                 ObjectHistory partner = index.find(each.object())
                         .or(() -> findPacked(each.object()))
-                        .orElseThrow(() -> refusedForPartner(identity, unit, FORGOTTEN_PARTNER));
+                        .orElseThrow(() -> refusedForPartner(identity, transaction, FORGOTTEN_PARTNER));
                 rolledBack.computeIfAbsent(partner, _ -> stateAt.apply(partner, record.position() - 1));
             }
         });
@@ -93,11 +95,13 @@ final class PartnerSearch {
     /** See {@link Timeline#forEachTransaction}. */
     void forEachTransaction(BiConsumer<Long, List<ObjectHistory>> to) {
         journal.read(after + 1, record -> {
-            TransactionRecord unit = unit(record);
-            if (unit != null && unit.kind().isKept() && unit.parts().size() > 1) {
+            TransactionRecord transaction = transaction(record);
+            if (transaction != null
+                    && transaction.kind().isKept()
+                    && transaction.parts().size() > 1) {
                 to.accept(
                         record.position(),
-                        unit.parts().stream()
+                        transaction.parts().stream()
                                 .flatMap(each -> index.find(each.object()).stream())
                                 .toList());
             }
@@ -113,12 +117,12 @@ final class PartnerSearch {
     }
 
     /**
-     * Returns the unit of the objects that a record has changed together; null if the record does not bind objects
-     * together.
+     * Returns the transaction of the objects that a record has changed together; null if the record does not bind
+     * objects together.
      */
-    private static @Nullable TransactionRecord unit(JournalRecord record) {
+    private static @Nullable TransactionRecord transaction(JournalRecord record) {
         if (!(record instanceof JournalRecord.Commit redo)) {
-            return record instanceof JournalRecord.Unit outcome ? outcome.unit() : null;
+            return record instanceof JournalRecord.Transaction outcome ? outcome.transaction() : null;
         }
         CommitRecord commit = redo.commit();
         List<TransactionRecord.Part> parts = commit.sections().stream()
@@ -128,10 +132,11 @@ final class PartnerSearch {
                 TransactionRecord.Kind.DECIDED, new UUID(0, 0), commit.millis(), commit.method(), List.of(), parts);
     }
 
-    private static StoreException refusedForPartner(Identity identity, TransactionRecord unit, String other) {
+    private static StoreException refusedForPartner(Identity identity, TransactionRecord transaction, String other) {
         return Timeline.refused(
                 identity,
-                unit.method() + " at " + Instant.ofEpochMilli(unit.millis()) + " would be rolled back here, and not in "
-                        + other + ". Choose a later moment, or accept that with: reknit restore --alone");
+                transaction.method() + " at " + Instant.ofEpochMilli(transaction.millis())
+                        + " would be rolled back here, and not in " + other
+                        + ". Choose a later moment, or accept that with: reknit restore --alone");
     }
 }

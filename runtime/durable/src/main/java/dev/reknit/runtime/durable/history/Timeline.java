@@ -342,7 +342,7 @@ public final class Timeline {
      */
     public List<Recipe> withPartners(Identity identity) {
         PackedObject packed = packs.find(index.register(identity, 0));
-        if (packed != null && packed.lastUnit() > last && last < lastPruned()) {
+        if (packed != null && packed.lastTransaction() > last && last < lastPruned()) {
             throw refused(
                     identity,
                     "it has shared a transaction since, whose partners are unknown because the journal was"

@@ -82,7 +82,7 @@ public final class WholeObject {
                 types.add(type);
                 data.add(bytes);
             });
-            last = journal.checkpoint(types, data, /* ofUnit= */ false);
+            last = journal.checkpoint(types, data, /* ofTransaction= */ false);
         }
         return hasCommands ? Math.max(last, ObjectImport.appendCalls(store, journal, number, state)) : last;
     }

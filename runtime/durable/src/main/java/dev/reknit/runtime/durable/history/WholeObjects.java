@@ -66,12 +66,12 @@ public final class WholeObjects {
                     }
                 }))
                 .log();
-        List<TransactionRecord> inDoubt = log.units().inDoubt();
+        List<TransactionRecord> inDoubt = log.transactions().inDoubt();
         if (!inDoubt.isEmpty()) {
             throw refused("A call of " + inDoubt.get(0).method() + " is in doubt in " + store + ". Let the application"
                     + " load its objects and stop it cleanly, or resolve the call with: reknit in-doubt");
         }
-        List<TransactionIndex.Decided> decided = log.units().decidedBefore(Long.MAX_VALUE);
+        List<TransactionIndex.Decided> decided = log.transactions().decidedBefore(Long.MAX_VALUE);
         if (isRunning.get() && !decided.isEmpty()) {
             throw refused("The application of " + store + " has not shut down cleanly, so the store "
                     + decided.get(0).record().stores().get(0) + " may still need the outcome of a call of "

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Before the body of a command, {@link #beforeCall} brings the journal up to date.
  *   <li>{@link #committed} follows the outermost call on the object, if it has succeeded and added to the undo log. A
- *       transaction collects its changes itself, and calls {@link #changedByUnit} instead.
+ *       transaction collects its changes itself, and calls {@link #changedByTransaction} instead.
  *   <li>{@link #leaving} precedes the release of the lock.
  *   <li>If a call on another object encloses the call, {@link #rolledBack} reports its rollback, and {@link #settled}
  *       its end with either outcome.
@@ -284,25 +284,25 @@ final class CallListener implements JournalOwner, CommitTarget {
         return callJournal.unsaved().table().changeTracker();
     }
 
-    // ---- atomic units
+    // ---- transactions
 
     @Override
-    public boolean isNewInUnit() {
-        return durable.origin().isNewInUnit();
+    public boolean isNewInTransaction() {
+        return durable.origin().isNewInTransaction();
     }
 
     @Override
-    public void calledIn(Object unit) {
-        callJournal.calledIn(unit);
+    public void calledIn(Object transaction) {
+        callJournal.calledIn(transaction);
     }
 
     /** Notes that a transaction has committed a change of the object, or its removal. */
     @Override
-    public void changedByUnit() {
+    public void changedByTransaction() {
         if (context.store().index().isRemovalPending(context.log().number())) {
-            durable.removedByUnit();
+            durable.removedByTransaction();
         } else {
-            checkpointer.changedByUnit();
+            checkpointer.changedByTransaction();
         }
     }
 

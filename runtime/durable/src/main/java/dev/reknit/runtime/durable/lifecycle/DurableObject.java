@@ -178,9 +178,9 @@ public final class DurableObject {
      * Closes an object whose removal a transaction has committed. The object keeps its identity until its tombstone has
      * been appended.
      */
-    void removedByUnit() {
+    void removedByTransaction() {
         delete();
-        context.setRemovedInUnit(false);
+        context.setRemovedInTransaction(false);
         store.retainUntilTombstone(this);
     }
 

@@ -45,9 +45,10 @@ public final class LocalHome extends StoreHome {
     @Override
     public boolean mayChangeKeys(DurableClass type) {
         return store.liveObjects().all().stream()
-                .filter(each -> each.lock().isHeldByUnit() && !each.lock().isHeldByCurrentThread())
+                .filter(each ->
+                        each.lock().isHeldByTransaction() && !each.lock().isHeldByCurrentThread())
                 .filter(each -> each.identity().name().equals(type.name()))
-                .anyMatch(each -> each.context().isRemovedInUnit() || !exists(type, each.identity()));
+                .anyMatch(each -> each.context().isRemovedInTransaction() || !exists(type, each.identity()));
     }
 
     @Override
@@ -92,7 +93,7 @@ public final class LocalHome extends StoreHome {
     }
 
     @Override
-    public boolean removeInUnit(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
+    public boolean removeInTransaction(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
         for (Object object = find.get(); object != null; object = find.get()) {
             unit.lock(object, unit.site());
             DurableObject durable = Objects.requireNonNull(DurableObject.of(object));

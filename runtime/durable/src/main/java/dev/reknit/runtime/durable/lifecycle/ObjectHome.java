@@ -70,7 +70,7 @@ public interface ObjectHome {
      *
      * @param find returns the object, after loading it if necessary; null if it does not exist
      */
-    default boolean removeInUnit(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
+    default boolean removeInTransaction(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
         throw new RefusedCallException(
                 identity + " cannot be removed within " + unit
                         + ", because it is replicated, or was constructed with new in a shared store. Remove it after the call");

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #constructedByApplication} redirects the order's reference to the new customer.
  * </ol>
  *
- * <p>A <i>unit</i> is a transaction. If the one that constructed the object fails, {@link #constructionRolledBack}
- * closes the object and frees its identity, or leaves that to {@link #resolved} if the outcome is in doubt.
+ * <p>If the transaction that constructed the object fails, {@link
+ * #constructionRolledBack} closes the object and frees its identity, or leaves that to {@link #resolved} if the outcome is in doubt.
  */
 public final class ObjectOrigin {
     private final DurableObject durable;
@@ -42,7 +42,7 @@ public final class ObjectOrigin {
     private final boolean byContainer;
 
     /** Whether a transaction has constructed the object while it had no saved state. */
-    private boolean constructedInUnit;
+    private boolean constructedInTransaction;
 
     /**
      * Whether the transaction that constructed the object has failed. If its outcome is in doubt, the object keeps its
@@ -101,9 +101,9 @@ public final class ObjectOrigin {
     public void constructedByApplication(Object self) {
         referring().forEach(ObjectOrigin::redirectReferences);
         UndoLog log = UndoLog.current();
-        HeldLocks unit = log == null ? null : log.transaction();
-        if (log != null && unit != null) {
-            constructedIn(log, unit, self);
+        HeldLocks transaction = log == null ? null : log.transaction();
+        if (log != null && transaction != null) {
+            constructedIn(log, transaction, self);
         }
     }
 
@@ -197,17 +197,17 @@ public final class ObjectOrigin {
     // ---- construction in a transaction
 
     /** Makes a new object commit with the transaction that constructed it. */
-    private void constructedIn(UndoLog log, HeldLocks unit, Object self) {
-        if (durable.calls().isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
-            constructedInUnit = true;
+    private void constructedIn(UndoLog log, HeldLocks transaction, Object self) {
+        if (durable.calls().isOnlyConstructed() && transaction instanceof AtomicUnit atomic) {
+            constructedInTransaction = true;
             atomic.lock(self, atomic.site());
         }
         ConstructedUndo.note(log, durable);
     }
 
-    /** Returns whether a unit has constructed the object, and none of the object's state is saved yet. */
-    public boolean isNewInUnit() {
-        return constructedInUnit && durable.calls().isOnlyConstructed();
+    /** Returns whether a transaction has constructed the object, and none of the object's state is saved yet. */
+    public boolean isNewInTransaction() {
+        return constructedInTransaction && durable.calls().isOnlyConstructed();
     }
 
     /**

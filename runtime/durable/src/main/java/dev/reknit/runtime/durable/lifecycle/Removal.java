@@ -51,7 +51,7 @@ final class Removal {
         store.storage().checkAvailable();
         List<DurableObject> live = store.liveObjects().reserve(identities);
         // An object that is still open will be closed by its transaction, which then calls this again.
-        if (store.isRemovalPending(identities.get(0)) && live.stream().allMatch(this::isClosedByUnit)) {
+        if (store.isRemovalPending(identities.get(0)) && live.stream().allMatch(this::isClosedByTransaction)) {
             boolean _ = remove(live);
         } else {
             store.liveObjects().free(identities);
@@ -69,15 +69,15 @@ final class Removal {
         try {
             store.context().checkOpen(identities.get(0));
             live.forEach(each -> InDoubtTransaction.checkReleasable(each.context()));
-            live.stream().filter(each -> !isClosedByUnit(each)).forEach(DurableObject::delete);
+            live.stream().filter(each -> !isClosedByTransaction(each)).forEach(DurableObject::delete);
             store.writer().awaitClosedObjects();
             boolean hasNoFiles = identities.stream()
                     .allMatch(each -> store.checkpointIndex().of(each).isEmpty());
             if (hasNoFiles) {
                 // The runtime removes many of its own objects in one transaction, whose commit is already durable.
                 skipsFsync = live.stream()
-                        .anyMatch(each ->
-                                isClosedByUnit(each) && each.context().type().isOfRuntime());
+                        .anyMatch(each -> isClosedByTransaction(each)
+                                && each.context().type().isOfRuntime());
                 appendTombstones();
             } else {
                 withFiles = store.submit(this::removeWithFiles);
@@ -131,7 +131,7 @@ final class Removal {
      * Returns whether a transaction has closed an object to remove it. Such an object must not be locked again: another
      * transaction may hold its lock, and wait for this removal.
      */
-    private boolean isClosedByUnit(DurableObject durable) {
+    private boolean isClosedByTransaction(DurableObject durable) {
         return durable.context().state() == ObjectState.CLOSED
                 && store.index().isRemovalPending(durable.log().number());
     }

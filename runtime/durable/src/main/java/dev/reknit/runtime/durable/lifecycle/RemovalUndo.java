@@ -22,12 +22,12 @@ public final class RemovalUndo extends Undo {
         log.beginEntry(1, 0); // An entry with one reference and no primitive value.
         log.put(object);
         log.endEntry(REMOVED);
-        object.setRemovedInUnit(true);
+        object.setRemovedInTransaction(true);
     }
 
     @Override
     protected void undo(UndoLog log) {
-        ((ObjectContext) Objects.requireNonNull(log.takeReference())).setRemovedInUnit(false);
+        ((ObjectContext) Objects.requireNonNull(log.takeReference())).setRemovedInTransaction(false);
     }
 
     /** This entry records no write that a commit would have to save. */

@@ -97,7 +97,7 @@ public abstract class StoreHome implements ObjectHome {
 
         @Override
         public boolean isRemovedByThisThread() {
-            return durable.context().isRemovedInUnit() && durable.lock().isHeldByCurrentThread();
+            return durable.context().isRemovedInTransaction() && durable.lock().isHeldByCurrentThread();
         }
 
         @Override

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param file the file number up to which checkpoint files are superseded by the image, or are invalid
  * @param last the position of the object's last compacted record
  * @param millis the time of the object's last compacted change, in ms since 1970-01-01T00:00Z
- * @param lastUnit the position of the last atomic call that the object shared with another object or store; 0 for none
+ * @param lastTransaction the position of the last atomic call that the object shared with another object or store; 0
+ *     for none
  * @param image the state as of {@code floor}; null if a file or the constructor provides the state
  * @param records the records that could not be merged, such as commands. They include no undecided atomic call
  * @param mayHaveMessages false if the object is known to have no outbox with a pending message
@@ -34,7 +35,7 @@ public record PackedObject(
         long file,
         long last,
         long millis,
-        long lastUnit,
+        long lastTransaction,
         @Nullable Image image,
         List<Carried> records,
         boolean mayHaveMessages) {
@@ -99,7 +100,7 @@ public record PackedObject(
                 /* file= */ 0,
                 last,
                 /* millis= */ 0,
-                /* lastUnit= */ 0,
+                /* lastTransaction= */ 0,
                 /* image= */ null,
                 List.of(),
                 /* mayHaveMessages= */ true);
@@ -149,7 +150,7 @@ public record PackedObject(
                     /* file= */ 0,
                     last,
                     millis,
-                    lastUnit,
+                    lastTransaction,
                     /* image= */ null,
                     records,
                     /* mayHaveMessages= */ true);
@@ -163,7 +164,7 @@ public record PackedObject(
                 older.file,
                 last,
                 Math.max(millis, older.millis),
-                Math.max(lastUnit, older.lastUnit),
+                Math.max(lastTransaction, older.lastTransaction),
                 older.image,
                 all,
                 /* mayHaveMessages= */ true);
@@ -176,7 +177,7 @@ public record PackedObject(
                 .number(file)
                 .number(last)
                 .number(millis)
-                .number(lastUnit);
+                .number(lastTransaction);
         if (image != null) {
             to.number(image.root).number(image.hash).bytes(image.chunks);
         }
@@ -191,7 +192,7 @@ public record PackedObject(
         long file = PackBytes.number(from);
         long last = PackBytes.number(from);
         long millis = PackBytes.number(from);
-        long lastUnit = PackBytes.number(from);
+        long lastTransaction = PackBytes.number(from);
         Image image = entry.classes().hasRemaining()
                 ? new Image(PackBytes.number(from), PackBytes.number(from), entry.classes(), PackBytes.slice(from))
                 : null;
@@ -200,6 +201,15 @@ public record PackedObject(
             records.add(new Carried(PackBytes.number(from), PackBytes.count(from), PackBytes.slice(from)));
         }
         return new PackedObject(
-                entry.identity(), number, floor, file, last, millis, lastUnit, image, records, entry.mayHaveMessages());
+                entry.identity(),
+                number,
+                floor,
+                file,
+                last,
+                millis,
+                lastTransaction,
+                image,
+                records,
+                entry.mayHaveMessages());
     }
 }

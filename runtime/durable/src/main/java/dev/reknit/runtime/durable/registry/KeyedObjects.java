@@ -122,7 +122,7 @@ public final class KeyedObjects {
         ObjectCache.Entry entry = entries.get(key);
         InstanceLock lock =
                 entry == null ? null : InstanceLock.of(entry.cached().object());
-        return (lock != null && lock.isHeldByUnit() && !lock.isHeldByCurrentThread())
+        return (lock != null && lock.isHeldByTransaction() && !lock.isHeldByCurrentThread())
                 || durables.home(type).exists(type, identity(key));
     }
 
@@ -273,7 +273,7 @@ public final class KeyedObjects {
     /** Removes an object, at once or with the transaction of this thread; returns whether it existed. */
     public boolean remove(Object key) {
         ObjectHome home = durables.home(type);
-        if (runningUnit() == null) {
+        if (runningTransaction() == null) {
             CheckpointWriter.checkOutsideCalls();
             // As with calls, a removal by a factory belongs to the construction, which no rollback undoes.
             if (CheckpointGate.expectsTransactions()
@@ -282,13 +282,13 @@ public final class KeyedObjects {
                 OuterTransactionScope.join(removalGate());
             }
         }
-        AtomicUnit unit = runningUnit(); // Joining a database transaction has begun a unit, if there was none.
+        AtomicUnit unit = runningTransaction(); // Joining a database transaction has begun one, if there was none.
         return unit == null
                 ? home.remove(type, identity(key))
-                : home.removeInUnit(identity(key), unit, () -> get(key, null, /* creates= */ false));
+                : home.removeInTransaction(identity(key), unit, () -> get(key, null, /* creates= */ false));
     }
 
-    private static @Nullable AtomicUnit runningUnit() {
+    private static @Nullable AtomicUnit runningTransaction() {
         return UndoLog.current() == null ? null : AtomicUnit.current();
     }
 

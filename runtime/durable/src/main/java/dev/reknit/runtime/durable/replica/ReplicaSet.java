@@ -354,8 +354,8 @@ public final class ReplicaSet implements ObjectExtension {
         return changedBy;
     }
 
-    void noteChangedBy(@Nullable HeldLocks unit) {
-        changedBy = unit;
+    void noteChangedBy(@Nullable HeldLocks transaction) {
+        changedBy = transaction;
     }
 
     public Object proxy() {

@@ -249,10 +249,10 @@ public final class LiveRestore {
             for (int i = 0; i < states.size(); i++) {
                 objects.get(i).become(states.get(i));
             }
-            TransactionRecord unit = ObjectImport.restoring(
+            TransactionRecord transaction = ObjectImport.restoring(
                     objects.stream().map(RestoredObject::prepare).toList());
-            position = store.storage().append(RecordType.UNIT, unit::write, Durability.ASYNC);
-            store.index().unit(position, unit);
+            position = store.storage().append(RecordType.TRANSACTION, transaction::write, Durability.ASYNC);
+            store.index().transaction(position, transaction);
         } catch (RuntimeException | Error failure) {
             objects.forEach(each -> each.rollBack(failure));
             throw new StoreException(target + " was not restored: " + failure.getMessage(), failure);

@@ -52,7 +52,7 @@ final class RestoredObject implements ReplayListener {
     void savePresent() {
         EncodedCheckpoint encoded = encodeWholeState();
         try {
-            position = CheckpointAppender.append(durable.context(), encoded, /* ofUnit= */ false);
+            position = CheckpointAppender.append(durable.context(), encoded, /* ofTransaction= */ false);
         } catch (Throwable failure) {
             unsaved.recordFailed(encoded);
             throw failure;
@@ -114,14 +114,14 @@ final class RestoredObject implements ReplayListener {
     TransactionRecord.Part prepare() {
         EncodedCheckpoint encoded = encodeWholeState();
         past = encoded;
-        position = CheckpointAppender.append(durable.context(), encoded, /* ofUnit= */ true);
+        position = CheckpointAppender.append(durable.context(), encoded, /* ofTransaction= */ true);
         return new TransactionRecord.Part(durable.log().number(), position);
     }
 
     /** Completes the restore, once its transaction is in the journal. */
     void keep() {
         durable.calls().appended(Objects.requireNonNull(past), position);
-        durable.checkpointer().changedByUnit();
+        durable.checkpointer().changedByTransaction();
     }
 
     /**

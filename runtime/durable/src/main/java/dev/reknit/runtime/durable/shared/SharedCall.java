@@ -334,7 +334,7 @@ final class SharedCall implements CrossProcessLock.Completion {
             }
         }
 
-        /** Notes that the unit has committed. */
+        /** Notes that the transaction has committed. */
         void committed() {
             isCommitted = true;
             if (transaction.outer() != null) {
@@ -352,7 +352,8 @@ final class SharedCall implements CrossProcessLock.Completion {
             if (unit == null) {
                 objects.forEach(each -> each.object.logUnlogged());
             } else if (unit.size() > 0) {
-                // The unit has participants, but none in this store. It has committed, so nothing may fail it now.
+                // The transaction has participants, but none in this store. It has committed, so nothing may fail it
+                // now.
                 return;
             }
             send();
@@ -390,7 +391,8 @@ final class SharedCall implements CrossProcessLock.Completion {
 
         /**
          * Returns whether a call that has not committed has written to the image, or has left new unsaved changes in
-         * the object. Unlogged changes count only where {@link #commitRest} would have logged them: outside of units.
+         * the object. Unlogged changes count only where {@link #commitRest} would have logged them: outside of
+         * transactions.
          */
         private boolean hasLeftTrace(Locked locked) {
             return locked.image.writes() != locked.writes

@@ -152,7 +152,7 @@ public final class SharedHome extends StoreHome implements ViewContributor {
             WeakReference<Object> reference = recovered;
             Object self = reference == null ? null : reference.get();
             return reference != null
-                    && store.index().units().inDoubt().isEmpty()
+                    && store.index().transactions().inDoubt().isEmpty()
                     && (self == null || !OutboxFields.of(type).hasMessages(self));
         }
     }
@@ -466,19 +466,19 @@ public final class SharedHome extends StoreHome implements ViewContributor {
 
     /** Marks an object for removal by the commit of an atomic call. Returns whether the object exists. */
     @Override
-    public boolean removeInUnit(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
+    public boolean removeInTransaction(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
         for (Object object = find.get(); object != null; object = find.get()) {
             if (!(MovableObject.of(object) instanceof SharedObject shared)) {
-                return super.removeInUnit(identity, unit, find);
+                return super.removeInTransaction(identity, unit, find);
             }
-            boolean wasLockedByUnit = shared.isRetained();
+            boolean wasLockedByTransaction = shared.isRetained();
             unit.lock(object, unit.site());
             // Another call may have removed the object before it was locked. Then the copy is either closed, and the
             // loop looks the object up again, or it has a new initial state, of which the store has nothing.
             if (!shared.isClosed()) {
                 ObjectContext context = shared.copy().durable().context();
                 // An object that this transaction has used counts as existing, even before its first commit.
-                boolean exists = wasLockedByUnit || context.store().hasAnythingOf(identity);
+                boolean exists = wasLockedByTransaction || context.store().hasAnythingOf(identity);
                 if (exists) {
                     RemovalUndo.mark(Objects.requireNonNull(UndoLog.current()), context);
                 }

@@ -665,7 +665,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public boolean isRemovedByThisThread() {
-        return isRetained() && copy.durable().context().isRemovedInUnit();
+        return isRetained() && copy.durable().context().isRemovedInTransaction();
     }
 
     /** During this thread's call, the object counts as existing, although its first commit may still be ahead. */

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Represents one {@link SharedObject} in the transaction of an atomic call (a
  * {@linkplain dev.reknit.runtime.durable unit}). Usually all participants are in one SQL transaction, and each stages
  * an ordinary commit record. Only a transaction in another database needs two phases: the objects commit prepared
- * records, and any process that loads them asks that database for the outcome. Used by the thread of the unit.
+ * records, and any process that loads them asks that database for the outcome. Used by the thread of the object
+ * transaction.
  *
- * <p>The unit calls {@link #prepare} and {@link #awaitPrepared} on all participants but the <i>decider</i>, whose
- * commit determines the outcome. It then calls {@link #decide} on the decider, and then {@link #finish} or {@link
- * #takeBack}. {@code recordWriter} writes only to memory; {@code rows.send()} passes the records of all objects of the
+ * <p>The object transaction calls {@link #prepare} and {@link #awaitPrepared} on all participants but the
+ * <i>decider</i>, whose commit determines the outcome. It then calls {@link #decide} on the decider, and then {@link #finish} or {@link
+ * #rollBack}. {@code recordWriter} writes only to memory; {@code rows.send()} passes the records of all objects of the
  * store to the database, once. There are three cases:
  *
  * <ul>
@@ -46,7 +47,7 @@ final class SharedParticipant implements RowParticipant {
         this.rows = rows;
         this.recordWriter = recordWriter;
         if (rows.transaction().outer() != null) {
-            // As a writer, the application's transaction becomes the unit's decider.
+            // As a writer, the application's transaction becomes the object transaction's decider.
             rows.transaction().willWrite();
         }
     }
@@ -159,8 +160,8 @@ final class SharedParticipant implements RowParticipant {
     }
 
     @Override
-    public void takeBack(AtomicUnit unit) {
-        recordWriter.takeBack(unit);
+    public void rollBack(AtomicUnit unit) {
+        recordWriter.rollBack(unit);
         rows.rollingBack();
     }
 

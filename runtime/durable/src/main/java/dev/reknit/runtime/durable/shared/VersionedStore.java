@@ -61,8 +61,8 @@ public interface VersionedStore extends SharedStore {
     Store peek(Member object);
 
     /**
-     * Creates a transaction, which opens its connection when it first locks a row. If the given unit has a database
-     * transaction, the new transaction joins it.
+     * Creates a transaction, which opens its connection when it first locks a row. If the given object transaction has a
+     * database transaction, the new transaction joins it.
      */
     Transaction begin(@Nullable AtomicUnit unit);
 
@@ -172,7 +172,7 @@ public interface VersionedStore extends SharedStore {
 
         /**
          * Announces that the {@link #outer} transaction is about to write, so that its commit determines the outcome of
-         * the atomic unit.
+         * the transaction.
          */
         void willWrite();
 

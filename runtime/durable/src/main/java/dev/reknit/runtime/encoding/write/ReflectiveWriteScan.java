@@ -71,7 +71,7 @@ public final class ReflectiveWriteScan {
     /**
      * Examines the next object, and further ones while they fit the budget.
      *
-     * @param budget the budget, in units of {@link #work}
+     * @param budget the budget, in transactions of {@link #work}
      * @param changed receives the watched objects that differ from their saved state
      */
     public void goOn(long budget, Consumer<Object> changed) {

@@ -250,8 +250,8 @@ public final class Journal {
     }
 
     /** Appends a checkpoint, and returns its last position; see {@link ObjectLog#checkpoint}. */
-    public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
-        return objectLog.checkpoint(types, records, ofUnit);
+    public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofTransaction) {
+        return objectLog.checkpoint(types, records, ofTransaction);
     }
 
     /** Lets the index drop older records, since no checkpoint file before the position remains. */

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>There are two implementations: {@link EffectLogging} writes the changes of a call, and {@link CommandCall} its
  * arguments. Both append their record after the body has returned, so a call that threw leaves nothing in the journal.
  *
- * <p>A call on an object that is not durable, or not yet, is only a checkpointed call. So is one within an atomic unit,
+ * <p>A call on an object that is not durable, or not yet, is only a checkpointed call. So is one within a transaction,
  * which commits as a whole. Thread-safe.
  *
  * <p>{@link #begin} sends a call to its cluster, or else continues with {@link #open(Object)}. A synchronized method
@@ -163,7 +163,7 @@ public final class JournalGate {
     }
 
     /**
-     * Chooses how a call on a durable object is logged. In an atomic unit, or in another journaled call on the same
+     * Chooses how a call on a durable object is logged. In a transaction, or in another journaled call on the same
      * object, it needs no record of its own. In a journaled call on another object, it is rejected. Otherwise it is
      * logged as effects or as a command, as the object prescribes.
      */
@@ -171,7 +171,7 @@ public final class JournalGate {
         Journal journal = owner.journal();
         JournaledMethod method = method(journal.methods());
         if (log.transaction() != null) {
-            journal.log().checkOpen(method); // The atomic unit commits the changes.
+            journal.log().checkOpen(method); // The transaction commits the changes.
             owner.calledIn(Objects.requireNonNull(log.transaction()));
             return new JournaledCall(scope);
         }

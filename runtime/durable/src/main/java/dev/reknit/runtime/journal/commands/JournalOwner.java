@@ -91,5 +91,5 @@ public interface JournalOwner extends StateOwner {
     }
 
     /** Notes a journaled call within a transaction, which creates the object even without a change. */
-    default void calledIn(Object unit) {}
+    default void calledIn(Object transaction) {}
 }

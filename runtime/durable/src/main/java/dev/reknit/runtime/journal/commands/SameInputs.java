@@ -50,9 +50,9 @@ public final class SameInputs {
     /**
      * Supplies the inputs to a standby, whose journaled calls are not written to a journal.
      *
-     * @param inUnit whether the primary is in an atomic unit, where journaled calls have no inputs of their own
+     * @param inTransaction whether the primary is in a transaction, where journaled calls have no inputs of their own
      */
-    public Use follow(Journal standby, boolean inUnit) {
-        return current.repeat(journaled || inUnit ? standby : enclosingJournal, inputs.again(), standby);
+    public Use follow(Journal standby, boolean inTransaction) {
+        return current.repeat(journaled || inTransaction ? standby : enclosingJournal, inputs.again(), standby);
     }
 }

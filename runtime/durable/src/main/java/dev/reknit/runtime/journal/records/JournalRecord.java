@@ -34,7 +34,7 @@ public sealed interface JournalRecord {
                 ByteBuffer rest = data.duplicate();
                 yield new CheckpointPart(position, LoggedPart.read(rest), rest);
             }
-            case RecordType.UNIT -> new Unit(position, TransactionRecord.read(data.duplicate()));
+            case RecordType.TRANSACTION -> new Transaction(position, TransactionRecord.read(data.duplicate()));
             case RecordType.COMMIT -> new Commit(position, CommitRecord.read(data));
             case RecordType.PACKS -> new NewestPack(position, data.getLong(at), data.getLong(at + Long.BYTES));
             case Erasure.TYPE -> Erasure.read(position, data.duplicate());
@@ -221,16 +221,16 @@ public sealed interface JournalRecord {
     }
 
     /** The outcome of a transaction whose changes are in earlier checkpoints. */
-    record Unit(long position, TransactionRecord unit) implements JournalRecord {
+    record Transaction(long position, TransactionRecord transaction) implements JournalRecord {
         @Override
         public long millis() {
-            return unit.millis();
+            return transaction.millis();
         }
 
         @Override
         public LongStream calledObjects() {
-            return unit.kind().isKept()
-                    ? unit.parts().stream()
+            return transaction.kind().isKept()
+                    ? transaction.parts().stream()
                             .mapToLong(TransactionRecord.Part::object)
                             .distinct()
                     : LongStream.empty();

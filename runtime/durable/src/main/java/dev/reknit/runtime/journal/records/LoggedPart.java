@@ -11,21 +11,25 @@ import java.nio.ByteBuffer;
  * @param isFirst whether the checkpoint begins with this part
  * @param isLast whether it ends with this part
  * @param goesOn whether the data continues the record of the previous part
- * @param ofUnit whether the checkpoint counts only if a record of {@link RecordType#UNIT} commits it
+ * @param ofTransaction whether the checkpoint counts only if a record of {@link RecordType#TRANSACTION} commits it
  * @param type the type of the record in a file
  */
-public record LoggedPart(long object, boolean isFirst, boolean isLast, boolean goesOn, boolean ofUnit, int type) {
+public record LoggedPart(
+        long object, boolean isFirst, boolean isLast, boolean goesOn, boolean ofTransaction, int type) {
     /** The length of the header. */
     public static final int BYTES = Long.BYTES + 2;
 
     private static final int FIRST = 1;
     private static final int LAST = 2;
     private static final int GOES_ON = 4;
-    private static final int OF_UNIT = 8;
+    private static final int OF_TRANSACTION = 8;
 
     public void write(ByteBuffer to) {
         to.putLong(object);
-        to.put((byte) ((isFirst ? FIRST : 0) | (isLast ? LAST : 0) | (goesOn ? GOES_ON : 0) | (ofUnit ? OF_UNIT : 0)));
+        to.put((byte) ((isFirst ? FIRST : 0)
+                | (isLast ? LAST : 0)
+                | (goesOn ? GOES_ON : 0)
+                | (ofTransaction ? OF_TRANSACTION : 0)));
         to.put((byte) type);
     }
 
@@ -38,7 +42,7 @@ public record LoggedPart(long object, boolean isFirst, boolean isLast, boolean g
                 (flags & FIRST) != 0,
                 (flags & LAST) != 0,
                 (flags & GOES_ON) != 0,
-                (flags & OF_UNIT) != 0,
+                (flags & OF_TRANSACTION) != 0,
                 from.get());
     }
 }

@@ -25,8 +25,8 @@ public final class RecordType {
     /** A part of a checkpoint of an object. */
     public static final int CHECKPOINT = 7;
 
-    /** The outcome of an atomic unit, whose checkpoints precede this record. */
-    public static final int UNIT = 8;
+    /** The outcome of a transaction, whose checkpoints precede this record. */
+    public static final int TRANSACTION = 8;
 
     /** How often methods, pools and their instances have failed. */
     public static final int LIFETIMES = 9;

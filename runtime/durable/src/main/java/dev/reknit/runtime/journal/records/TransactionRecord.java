@@ -6,19 +6,20 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A record of {@link RecordType#UNIT}: the outcome of a transaction (a {@linkplain dev.reknit.runtime.durable unit}).
- * The checkpoints of the unit's objects precede this record, and take effect only if such a record commits them.
+ * A record of {@link RecordType#TRANSACTION}: the outcome of a transaction.
+ * The checkpoints of the transaction's objects precede this record, and take effect only if such a
+ * record commits them.
  *
- * @param id identifies the unit; 0 if it has only one store
+ * @param id identifies the transaction; 0 if it has only one store
  * @param millis the time, in ms since 1970-01-01T00:00Z
  * @param method the atomic method
- * @param stores the other participants if the unit was decided here; otherwise the deciding store
- * @param parts the checkpoints of the unit's objects in this store
- * @param removed the ids of the objects in {@code parts} that the unit removes
+ * @param stores the other participants if the transaction was decided here; otherwise the deciding store
+ * @param parts the checkpoints of the transaction's objects in this store
+ * @param removed the ids of the objects in {@code parts} that the transaction removes
  */
 public record TransactionRecord(
         Kind kind, UUID id, long millis, String method, List<String> stores, List<Part> parts, List<Long> removed) {
-    /** Creates the record of a unit that removes no object. */
+    /** Creates the record of a transaction that removes no object. */
     public TransactionRecord(Kind kind, UUID id, long millis, String method, List<String> stores, List<Part> parts) {
         this(kind, id, millis, method, stores, parts, List.of());
     }
@@ -34,7 +35,7 @@ public record TransactionRecord(
         /** Rolled back. */
         DROPPED;
 
-        /** Returns whether the unit has committed. */
+        /** Returns whether the transaction has committed. */
         public boolean isKept() {
             return this == DECIDED || this == FINISHED;
         }
@@ -48,7 +49,7 @@ public record TransactionRecord(
      */
     public record Part(long object, long position) {}
 
-    /** Returns the record of the same unit with another outcome. */
+    /** Returns the record of the same transaction with another outcome. */
     public TransactionRecord as(Kind now) {
         return new TransactionRecord(now, id, millis, method, stores, parts, removed);
     }

@@ -33,12 +33,12 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private final transient long birth = NewObjects.now();
+    private final transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -368,7 +368,7 @@ abstract class ConcurrentReads<K, V> extends ConcurrentHashMap<K, V> implements 
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

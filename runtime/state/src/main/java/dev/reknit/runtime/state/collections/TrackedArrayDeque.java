@@ -26,12 +26,12 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private transient long birth = NewObjects.now();
+    private transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -320,7 +320,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override
@@ -341,7 +341,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         TrackedArrayDeque<E> copy = (TrackedArrayDeque<E>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();
-        copy.birth = NewObjects.now();
+        copy.creation = NewObjects.now();
         return copy;
     }
 

@@ -38,12 +38,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private transient long birth = NewObjects.now();
+    private transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -471,7 +471,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override
@@ -492,7 +492,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         TrackedArrayList<?> copy = (TrackedArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();
-        copy.birth = NewObjects.now();
+        copy.creation = NewObjects.now();
         return copy;
     }
 

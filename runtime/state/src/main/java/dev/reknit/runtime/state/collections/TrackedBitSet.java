@@ -23,12 +23,12 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private transient long birth = NewObjects.now();
+    private transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -311,7 +311,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override
@@ -330,7 +330,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
         TrackedBitSet copy = (TrackedBitSet) super.clone();
         copy.splices = new SpliceSource();
         copy.mark = UndoLog.initialMark();
-        copy.birth = NewObjects.now();
+        copy.creation = NewObjects.now();
         return copy;
     }
 

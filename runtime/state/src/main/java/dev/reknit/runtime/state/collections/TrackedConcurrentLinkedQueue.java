@@ -36,12 +36,12 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private final transient long birth = NewObjects.now();
+    private final transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -316,7 +316,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

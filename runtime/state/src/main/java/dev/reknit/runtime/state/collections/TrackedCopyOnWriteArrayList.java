@@ -47,15 +47,15 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private transient long birth = NewObjects.now();
+    private transient long creation = NewObjects.now();
 
     /** The set that stores its elements in this list; null if the list is used on its own. */
     transient @Nullable TrackedCopyOnWriteArraySet<E> enclosingSet;
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -486,7 +486,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override
@@ -507,7 +507,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         TrackedCopyOnWriteArrayList<?> copy = (TrackedCopyOnWriteArrayList<?>) super.clone();
         copy.elements = new Elements(copy, elements);
         copy.mark = UndoLog.initialMark();
-        copy.birth = NewObjects.now();
+        copy.creation = NewObjects.now();
         return copy;
     }
 

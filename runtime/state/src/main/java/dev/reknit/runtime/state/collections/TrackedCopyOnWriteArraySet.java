@@ -28,12 +28,12 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private final transient long birth = NewObjects.now();
+    private final transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -156,7 +156,7 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

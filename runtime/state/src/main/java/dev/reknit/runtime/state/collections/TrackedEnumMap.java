@@ -27,12 +27,12 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private transient long birth = NewObjects.now();
+    private transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -159,7 +159,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         TrackedEnumMap<K, V> copy = (TrackedEnumMap<K, V>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.initialMark();
-        copy.birth = NewObjects.now();
+        copy.creation = NewObjects.now();
         return copy;
     }
 
@@ -198,7 +198,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

@@ -24,12 +24,12 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private transient long birth = NewObjects.now();
+    private transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -152,7 +152,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         TrackedHashSet<E> copy = (TrackedHashSet<E>) super.clone();
         copy.entries = copy.new Log(entries);
         copy.mark = UndoLog.initialMark();
-        copy.birth = NewObjects.now();
+        copy.creation = NewObjects.now();
         return copy;
     }
 
@@ -181,7 +181,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

@@ -31,12 +31,12 @@ public final class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implem
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private final transient long birth = NewObjects.now();
+    private final transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -344,7 +344,7 @@ public final class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implem
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

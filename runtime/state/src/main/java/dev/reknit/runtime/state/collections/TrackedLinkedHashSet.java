@@ -25,12 +25,12 @@ public final class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements T
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private final transient long birth = NewObjects.now();
+    private final transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -177,7 +177,7 @@ public final class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements T
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

@@ -30,12 +30,12 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
     private static final long serialVersionUID = 1;
 
     private transient volatile long mark;
-    private final transient long birth = NewObjects.now();
+    private final transient long creation = NewObjects.now();
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -381,7 +381,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

@@ -31,15 +31,15 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     private static final long serialVersionUID = 1L;
 
     private transient volatile long mark;
-    private final transient long birth = NewObjects.now();
+    private final transient long creation = NewObjects.now();
 
     /** See {@link ViewAccess#setLabel}. */
     transient @Nullable Object label;
 
     {
-        long newborn = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
-        if (newborn != 0) {
-            mark = newborn;
+        long initialMark = UndoLog.initialMark(); // The initial mark; 0 unless created in a call on a durable object.
+        if (initialMark != 0) {
+            mark = initialMark;
         }
     }
 
@@ -309,7 +309,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     @Override
     public long reknit$birth() {
-        return birth;
+        return creation;
     }
 
     @Override

@@ -271,11 +271,11 @@ public final class CallUses {
     void read(Object object, boolean isByWovenCode, @Nullable Object holder) {
         WatchedObject found = find(object);
         if (found != null) {
-            long birth =
+            long creation =
                     holder instanceof Marked marked && holder instanceof TrackedCollection ? marked.reknit$birth() : 0;
-            if (!found.isRead || birth < found.holderBirth) {
+            if (!found.isRead || creation < found.holderCreation) {
                 found.holder = holder;
-                found.holderBirth = birth;
+                found.holderCreation = creation;
             }
             found.isRead = true;
             aliases.read(found);

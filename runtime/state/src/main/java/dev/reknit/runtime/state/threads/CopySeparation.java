@@ -205,7 +205,7 @@ final class CopySeparation {
                     && !tryRevert(watched, copy)) {
                 if (watched.map != null && !watched.traits.isJdk()) {
                     failures.add(RestoreFailure.inUse(watched.place())); // Filling a cache again is harmless.
-                } else if (!log.newObjects.isTemporary(watched.holder, watched.holderBirth)) {
+                } else if (!log.newObjects.isTemporary(watched.holder, watched.holderCreation)) {
                     log.rollback().conflict(object, watched.place());
                 }
             }

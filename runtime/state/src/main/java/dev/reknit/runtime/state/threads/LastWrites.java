@@ -98,7 +98,7 @@ public final class LastWrites {
         }
         EntryCursor entry = new EntryCursor(log, 0);
         entry.next();
-        if (entry.turn() == turns[slot] || log.newObjects.isTemporary(entry.target(), entry.birth())) {
+        if (entry.turn() == turns[slot] || log.newObjects.isTemporary(entry.target(), entry.creation())) {
             return false;
         }
         Object changed = Objects.requireNonNull(entry.changed());
@@ -108,7 +108,7 @@ public final class LastWrites {
         Object current = EntryCursor.currentValueOfLast(log);
         if (current != values[slot] && isConflict(values[slot], current)) {
             kept = kept == null ? new LaterWrites(0) : kept;
-            kept.add(List.of(new LoggedWrite(changed, entry.key(), /* birth= */ 0)), /* version= */ 1);
+            kept.add(List.of(new LoggedWrite(changed, entry.key(), /* creation= */ 0)), /* version= */ 1);
             log.rollback().conflict(changed, null);
         }
         return current != values[slot];

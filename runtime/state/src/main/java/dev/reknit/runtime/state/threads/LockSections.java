@@ -153,16 +153,16 @@ public final class LockSections {
     /** Makes the writes under the locks that an ending call releases known to the rollbacks of all threads. */
     void ending(LogScope scope, @Nullable InstanceLock held) {
 
-        HeldLocks unit = log.transaction();
+        HeldLocks transaction = log.transaction();
         if (log.endPosition() == scope.start() || !Separation.IS_ON) {
             return;
         }
-        if (scope.depth > 0 && held != null && scope.heldBefore == 0 && unit == null) {
+        if (scope.depth > 0 && held != null && scope.heldBefore == 0 && transaction == null) {
             releaseCall(held, scope.receiver(), scope.start(), scope.copied != null);
         } else if (scope.depth == 0 && held != null) {
             held.recordWrites(log);
-        } else if (scope.depth == 0 && unit != null) {
-            unit.recordWrites(log);
+        } else if (scope.depth == 0 && transaction != null) {
+            transaction.recordWrites(log);
         }
     }
 

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * A location that an undo log entry covers.
  *
  * @param key a key, an index, the level of a class's fields, or {@link Undo#WHOLE}
- * @param birth the {@linkplain NewObjects birth} of the object, if it is known
+ * @param creation the {@linkplain NewObjects creation} of the object, if it is known
  */
-record LoggedWrite(Object object, @Nullable Object key, long birth) {
+record LoggedWrite(Object object, @Nullable Object key, long creation) {
     private LoggedWrite(Object object, @Nullable Object key) {
         this(object, key, 0);
     }
@@ -83,8 +83,8 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
             return;
         }
         if (entry.commutes()) {
-            if (entry.birth() != 0) { // It overwrites nothing, but is lost if the collection's creation is undone.
-                writes.add(new LoggedWrite(object, new Object(), entry.birth()));
+            if (entry.creation() != 0) { // It overwrites nothing, but is lost if the collection's creation is undone.
+                writes.add(new LoggedWrite(object, new Object(), entry.creation()));
             }
             return;
         }
@@ -96,7 +96,7 @@ record LoggedWrite(Object object, @Nullable Object key, long birth) {
             }
         }
         if (entry.undo() != ArrayLog.WHOLE) {
-            writes.add(new LoggedWrite(object, entry.key(), entry.birth()));
+            writes.add(new LoggedWrite(object, entry.key(), entry.creation()));
             return;
         }
         BitSet elements = ((ArraySeparation) log.arrays().writesTo(object)).writtenElements();

@@ -252,7 +252,7 @@ public final class Separation {
         for (Section section : sections) {
             if (examined.add(section.history)) {
                 for (LoggedWrite each : laterWrites(section).all()) {
-                    if (log.newObjects.isBornSince(log.scopeEpoch(), each.birth())) {
+                    if (log.newObjects.isBornSince(log.scopeEpoch(), each.creation())) {
                         conflict(section, each.object());
                     }
                 }

@@ -43,10 +43,10 @@ final class WatchedObject {
     /** Whether the call has obtained this object, or one that leads to it. */
     boolean isRead;
 
-    /** The {@linkplain NewObjects birth} of the oldest collection from which it was read; 0 for any other source. */
-    long holderBirth;
+    /** The {@linkplain NewObjects creation} of the oldest collection from which it was read; 0 for any other source. */
+    long holderCreation;
 
-    /** The source to which {@link #holderBirth} belongs. */
+    /** The source to which {@link #holderCreation} belongs. */
     @Nullable
     Object holder;
 

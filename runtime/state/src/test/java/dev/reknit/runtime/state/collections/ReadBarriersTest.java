@@ -220,7 +220,7 @@ class ReadBarriersTest {
                 protected void commit(UndoLog log) {}
 
                 @Override
-                protected void takeBack() {}
+                protected void rollBack() {}
             };
             Scope scope = GATE.open(null, null, unit);
             unit.reads(this);

@@ -56,7 +56,7 @@ class AtomicRandomTest {
     private static final int PROCESSES = 3;
 
     /** The maximum number of disk operations before a scheduled crash. */
-    private static final int MOST_OPERATIONS = 60;
+    private static final int MAX_OPERATIONS = 60;
 
     /** The number of concurrent runs; threads that wait for each other use no CPU. */
     private static final int WORKERS = 6;
@@ -92,7 +92,7 @@ class AtomicRandomTest {
             for (int process = 0; process < PROCESSES; process++) {
                 World world = begin(disk.open());
                 if (random.nextInt(4) > 0) {
-                    disk.crashAt(disk.operations() + 1 + random.nextInt(MOST_OPERATIONS));
+                    disk.crashAt(disk.operations() + 1 + random.nextInt(MAX_OPERATIONS));
                 }
                 work(process, world.environment(), random);
                 disk.crash(random.nextInt(1 << 20));

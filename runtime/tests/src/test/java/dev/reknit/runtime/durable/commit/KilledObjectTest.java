@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class KilledObjectTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 3;
-    private static final int MOST_LINES = 400;
+    private static final int MAX_LINES = 400;
 
     @TempDir
     Path folder;
@@ -38,7 +38,7 @@ class KilledObjectTest {
         CounterHistory history = new CounterHistory();
         long ended = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            history = run(history, 1 + random.nextInt(MOST_LINES), "round " + round + ", seed " + seed);
+            history = run(history, 1 + random.nextInt(MAX_LINES), "round " + round + ", seed " + seed);
             ended += history.ended();
         }
         CounterHistory unused = run(history, Integer.MAX_VALUE, "the last round, seed " + seed, "look");

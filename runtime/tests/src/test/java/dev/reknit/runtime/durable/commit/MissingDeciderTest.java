@@ -56,7 +56,7 @@ class MissingDeciderTest {
         public void finish(AtomicUnit unit) {}
 
         @Override
-        public void takeBack(AtomicUnit unit) {}
+        public void rollBack(AtomicUnit unit) {}
 
         @Override
         public void doubt(AtomicUnit unit) {}
@@ -79,8 +79,8 @@ class MissingDeciderTest {
     private TransactionRecord inDoubt(Store store) {
         LogIndex index = new LogIndex();
         store.read(store.first(), index);
-        assertThat(index.units().inDoubt()).hasSize(1);
-        return index.units().inDoubt().get(0);
+        assertThat(index.transactions().inDoubt()).hasSize(1);
+        return index.transactions().inDoubt().get(0);
     }
 
     @Test
@@ -99,8 +99,8 @@ class MissingDeciderTest {
                     .isInstanceOf(StoreException.class)
                     .hasMessageContainingAll("custom participant ledger", "reknit in-doubt", "--commit " + doubt.id());
 
-            long unused =
-                    store.append(RecordType.UNIT, doubt.as(TransactionRecord.Kind.FINISHED)::write, Durability.SYNC);
+            long unused = store.append(
+                    RecordType.TRANSACTION, doubt.as(TransactionRecord.Kind.FINISHED)::write, Durability.SYNC);
         }
         try (World resolved = restart()) {
             assertThat(new Stock("one").goods()).containsEntry("nut", 2L);
@@ -113,7 +113,7 @@ class MissingDeciderTest {
         try (Store store = World.open(disk.open())) {
             TransactionRecord prepared = new TransactionRecord(
                     TransactionRecord.Kind.PREPARED, UUID.randomUUID(), 0, "sell()", List.of("ledger"), List.of());
-            long unused = store.append(RecordType.UNIT, prepared::write, Durability.SYNC);
+            long unused = store.append(RecordType.TRANSACTION, prepared::write, Durability.SYNC);
         }
         try (World after = restart()) {
             assertThatThrownBy(() -> new Stock("one"))

@@ -3,7 +3,7 @@ package dev.reknit.scenarios.durable;
 /** How a run of the application ends. */
 public enum End {
     /** All changes are in a checkpoint. */
-    IN_GOOD_ORDER,
+    CLEANLY,
     /** Only the journaled changes survive, in the journal. */
     KILLED
 }

@@ -78,7 +78,7 @@ class MovedPartsTest {
 
     @Test
     void changeOutsideOfCalls_isSavedByTheNewOwner() {
-        run(End.IN_GOOD_ORDER, (from, to) -> {
+        run(End.CLEANLY, (from, to) -> {
             Depot.move(from, to, 0);
             Checkpoints.checkpoint(to);
             to.parcel(0).scan("outside");

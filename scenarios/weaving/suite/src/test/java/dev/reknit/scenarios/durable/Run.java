@@ -65,6 +65,6 @@ public final class Run implements AutoCloseable {
 
     @Override
     public void close() {
-        end(End.IN_GOOD_ORDER);
+        end(End.CLEANLY);
     }
 }
