@@ -41,15 +41,20 @@ record TrackingFindings(
         return failures.stream().map(this::asProblem).toList();
     }
 
+    /** Returns whether a problem of a state class keeps the agent from constructing the durable objects. */
+    static boolean isRefusal(Problem problem) {
+        return problem.severity() == Problem.Severity.ERROR && problem.code() == WeaveCode.STATE_MODULE_UNWOVEN;
+    }
+
     private Problem asProblem(TrackingDecisions.Failure failure) {
         String className = plan.type().binaryName();
-        return failure.severity() == Problem.Severity.WARNING
+        return failure.severity() == Problem.Severity.WARNING || failure.code() == WeaveCode.STATE_MODULE_UNWOVEN
                 ? new Problem(
                         failure.severity(), className, "", "Checkpointed", null, null, failure.why(), failure.code())
                 : Problem.at(className, failure.severity(), failure.why());
     }
 
-    /** Returns the warnings that a tracked class may write by reflection, or is tracked only because of its package. */
+    /** Returns the warnings that a tracked class may write by reflection. */
     List<Problem> warningsOfClass() {
         if (nest == null) {
             return List.of();

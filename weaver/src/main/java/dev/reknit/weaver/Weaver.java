@@ -204,6 +204,10 @@ public final class Weaver {
         }
         TrackedNest nest = decideTracking(type, classFile, index);
         ClassPlan feasible = refuseIfUnsaveable(refuseIfInexact(requested, index), nest, index);
+        List<Problem> ofState = new ArrayList<>(problemsOfStateClasses(feasible, classFile, nest, index));
+        if (ofState.size() == 1 && TrackingFindings.isRefusal(ofState.getFirst())) {
+            feasible = Durability.refused(feasible, ofState.removeFirst(), index);
+        }
         ClassPlan plan = scheduleHelpers(feasible, classFile, index);
 
         // Null as long as no pass has changed the class.
@@ -219,7 +223,7 @@ public final class Weaver {
         if (context != null) {
             woven = context.rewrite(woven == null ? classFile : woven);
         }
-        return new WeaveResult(woven, /* alreadyWoven= */ false, report(plan, classFile, nest, index));
+        return new WeaveResult(woven, /* alreadyWoven= */ false, report(plan, classFile, nest, index, ofState));
     }
 
     /** Reports a class that another release has woven. It stays as it is, and the runtime rejects its first use. */
@@ -237,7 +241,9 @@ public final class Weaver {
             tracking.registerWoven(type);
         }
         ClassPlan plan = scheduleHelpers(requested, classFile, index);
-        return new WeaveResult(null, /* alreadyWoven= */ true, report(plan, classFile, /* nest= */ null, index));
+        List<Problem> ofState = problemsOfStateClasses(plan, classFile, /* nest= */ null, index);
+        return new WeaveResult(
+                null, /* alreadyWoven= */ true, report(plan, classFile, /* nest= */ null, index, ofState));
     }
 
     /**
@@ -335,14 +341,15 @@ public final class Weaver {
         return tracking == null ? Set.of() : tracking.steps();
     }
 
-    private ClassReport report(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
+    private ClassReport report(
+            ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index, List<Problem> ofState) {
         ClassReport report = Reports.of(plan, configured, tracking, nest, index);
         if (tracking == null) {
             return report;
         }
         TrackingFindings findings = new TrackingFindings(tracking, plan, nest);
         List<Problem> problems = new ArrayList<>(report.problems());
-        problems.addAll(findings.problemsOfStateClasses(classFile, nestPlans(index)));
+        problems.addAll(ofState);
         problems.addAll(findings.warningsOfClass());
         problems.addAll(findings.advisories(classFile, index, hints));
         if (hints && findings.hasRoles()) {

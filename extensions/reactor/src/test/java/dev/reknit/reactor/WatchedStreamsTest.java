@@ -2,8 +2,10 @@ package dev.reknit.reactor;
 
 import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Bulkhead;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitException;
 import dev.reknit.Retry;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Subscription;
+import reactor.core.CoreSubscriber;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
@@ -145,5 +148,36 @@ class WatchedStreamsTest {
 
         assertThat(guard.call(left, () -> left)).isEqualTo(left);
         assertThatThrownBy(() -> guard.call(1, () -> 1)).isInstanceOf(RateLimitException.class);
+    }
+
+    @Test
+    void subscriberThatThrows_cancelsTheSource_andReturnsThePermit() {
+        Guard guard = Guard.of("one", policy(Bulkhead.class).with(Bulkhead::value, 1));
+        Publishers.guard(guard, source.asFlux().doOnCancel(() -> signals.add("cancelled")))
+                .subscribe(new CoreSubscriber<Integer>() {
+                    @Override
+                    public void onSubscribe(Subscription subscription) {
+                        subscription.request(9);
+                    }
+
+                    @Override
+                    public void onNext(Integer value) {
+                        if (value == 2) {
+                            throw new IllegalStateException();
+                        }
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {}
+
+                    @Override
+                    public void onComplete() {}
+                });
+        source.tryEmitNext(1).orThrow();
+
+        assertThatIllegalStateException().isThrownBy(() -> source.tryEmitNext(2).orThrow());
+
+        assertThat(signals).containsExactly("cancelled");
+        assertThat(Publishers.guard(guard, Flux.just(3)).next().toFuture()).isCompletedWithValue(3);
     }
 }

@@ -317,13 +317,23 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
             }
         }
 
+        /** A subscriber that throws counts as having cancelled (rule 2.13), so that the call returns its permits. */
+        private void emit(Object element) {
+            try {
+                subscriber.onNext(element);
+            } catch (RuntimeException | Error thrown) {
+                GuardedStream.this.cancel();
+                throw thrown;
+            }
+        }
+
         private void receive(Object element) {
             if (isStopped()) {
                 discard(element);
                 return;
             }
             if (isDirect) {
-                subscriber.onNext(element);
+                emit(element);
                 return;
             }
             boolean isFirst;
@@ -414,7 +424,7 @@ public final class GuardedStream<T> extends LazyCall<T> implements Flow.Subscrip
                     }
                 }
                 if (next != null) {
-                    subscriber.onNext(next);
+                    emit(next);
                 }
             } while (next != null);
             if (emitsEnd && failure != null) {

@@ -157,8 +157,11 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> wasSkipped,
                     && !index.origin(part.name()).equals(application.home())
                     && isLibrary.test(part.name())) {
                 String pattern = "".equals(application.prefix()) ? each : application.prefix() + "*";
-                return List.of(error("has state of type " + each + " from another jar or folder; add the agent option"
-                        + " state=" + pattern + " if those classes are yours, or else state=none"));
+                return List.of(new Failure(
+                        Severity.ERROR,
+                        "has state of type " + each + " from another jar or folder; add the agent option" + " state="
+                                + pattern + " if those classes are yours, or else state=none",
+                        WeaveCode.STATE_MODULE_UNWOVEN));
             }
         }
         return List.of();

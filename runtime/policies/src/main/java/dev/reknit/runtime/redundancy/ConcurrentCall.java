@@ -494,6 +494,9 @@ final class ConcurrentCall extends LazyStage {
             }
             try {
                 Object result = carried.run(() -> start(choice));
+                if (Stages.isMissing(result, run.method())) {
+                    return failedFuture(Stages.missing(run.method()));
+                }
                 return result instanceof CompletionStage<?> outcome ? outcome : completedFuture(result);
             } catch (Throwable thrown) {
                 return failedFuture(thrown);

@@ -235,6 +235,17 @@ class PoolStrategyTest {
     }
 
     @Test
+    void memberReturnsNullInsteadOfAFuture_isNoAnswer() throws Exception {
+        Mirror broken = (Mirror) Proxy.newProxyInstance(
+                Mirror.class.getClassLoader(),
+                new Class<?>[] {Mirror.class},
+                (_, method, arguments) ->
+                        method.getDeclaringClass() == Object.class ? method.invoke(a, arguments) : null);
+
+        assertThat(outcome(new Service(broken, b).limited.future("x"))).isEqualTo("b");
+    }
+
+    @Test
     void memberHangsAndIgnoresInterrupts_exhaustsOnlyItsOwnThreadQuota() throws Exception {
         CompletableFuture<String> release = new CompletableFuture<>();
         Semaphore hanging = new Semaphore(0);

@@ -166,7 +166,8 @@ class EditedClassesTest {
         assertThat(output.get(8)).isEqualTo("2");
         assertThat(output.get(9)).isEqualTo("1");
         assertThat(second.log()).doesNotContain("RECOVERY_FIELDS_UNSET");
-        first.options("-Dreknit.store.default.acceptLoss=com.acme.app.User.note");
+        first.options("-Dreknit.store.default.acceptLoss="
+                + "#note,#visible,#watchers,#rank".replace("#", "com.acme.app.User."));
         assertThat(first.runDespiteErrors(MAIN).get(2))
                 .as("the erased password")
                 .isEqualTo("null");
@@ -246,10 +247,10 @@ class EditedClassesTest {
 
     /** A build indexes the module of the renamed class. In a nested jar, recovery searches beside its interface. */
     private Project refactored(Way way, int version) throws Exception {
-        Project project = new Project(way, folder).undeclared().options("-Dreknit.agent.state=com.acme.*");
+        Project project = new Project(way, folder);
         return (way == Way.BUILD
                         ? project.module(EVENT).module(version(PAID, version))
-                        : project.asBootJar().module(EVENT, version(PAID, version)))
+                        : project.asBootJar().module(true, EVENT, version(PAID, version)))
                 .module(version(REFACTORED, version));
     }
 

@@ -84,6 +84,16 @@ class TidyTest {
     }
 
     @Test
+    void providersOfModels_areNamedOnlyByTheirAdapter() {
+        assertThat(JAVA)
+                .filteredOn(each -> each.path().contains("/src/main/"))
+                .filteredOn(each -> each.text().matches("(?is).*(openai|anthropic).*"))
+                .extracting(Source::path)
+                .isNotEmpty()
+                .allMatch(each -> each.startsWith("extensions/spring-ai/") || each.startsWith("samples/assistant/"));
+    }
+
+    @Test
     void files_stayWithinTheLineLimit() {
         assertThat(JAVA)
                 .filteredOn(each -> each.lines().size() > MAX_LINES)
