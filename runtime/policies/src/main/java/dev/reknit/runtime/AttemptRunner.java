@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.context.Tenants;
 import dev.reknit.runtime.input.Inputs;
 import dev.reknit.runtime.internal.AdmissionStack;
 import dev.reknit.runtime.internal.AdmittedAttempt;
@@ -31,6 +32,9 @@ final class AttemptRunner {
 
     /** The events of attempts; null unless a listener or tracer needs them. */
     private @Nullable AttemptEvents events;
+
+    /** The tenant of all attempts; null until a policy asks for it. */
+    private @Nullable String tenant;
 
     AttemptRunner(Run run, @Nullable Attempt body) {
         this.run = run;
@@ -211,5 +215,12 @@ final class AttemptRunner {
                 }
             };
         }
+    }
+
+    /** Implements {@link Run#tenant}. */
+    String tenant(Object policy) {
+        String known = tenant != null ? tenant : Tenants.require(policy);
+        tenant = known;
+        return known;
     }
 }

@@ -396,7 +396,7 @@ class ExactStoreTest extends TwoBookingNodes {
     }
 
     @ParameterizedTest
-    @CsvSource({"on, WOVEN", "on, UNWOVEN", "true, WOVEN", "exact, WOVEN", "exact, UNWOVEN"})
+    @CsvSource({"on, WOVEN", "on, UNWOVEN", "true, WOVEN"})
     void editBeforeAForeignChange_isRefused_withEachValueOfTheSetting(String value, Kind kind) {
         one.set("shared", value);
         start(kind);

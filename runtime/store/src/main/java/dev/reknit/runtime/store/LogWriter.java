@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
@@ -317,15 +318,19 @@ final class LogWriter implements Runnable {
     /** Starts a preallocation. Unlike a {@code CompletableFuture}, a {@link FutureTask} needs no heap to fail. */
     private FutureTask<DataFile> prepare(boolean reportsFailure) {
         String full = segment.name();
-        FutureTask<DataFile> task = new FutureTask<>(() -> {
-            try {
-                return Segments.prepare(folder, settings.segmentBytes());
-            } catch (IOException | RuntimeException | Error e) {
-                if (reportsFailure) {
-                    environment.publish(
-                            StoreCode.JOURNAL_PREALLOCATION_FAILED.at(folder, full, IoErrorAdvice.on(e), e));
+        // A lambda that is first linked while the heap is full may fail for good.
+        FutureTask<DataFile> task = new FutureTask<>(new Callable<>() {
+            @Override
+            public DataFile call() throws IOException {
+                try {
+                    return Segments.prepare(folder, settings.segmentBytes());
+                } catch (IOException | RuntimeException | Error e) {
+                    if (reportsFailure) {
+                        environment.publish(
+                                StoreCode.JOURNAL_PREALLOCATION_FAILED.at(folder, full, IoErrorAdvice.on(e), e));
+                    }
+                    throw e;
                 }
-                throw e;
             }
         });
         preparation.execute(task);

@@ -41,7 +41,7 @@ class AtomicDefectsTest {
             defect("calls of a unit are in the log by themselves, too", "JournalGate", "open", "transaction", NULL)));
 
     static final List<Defect> OF_RECOVERY = List.of(
-            defect("what is not decided counts", "LoggedObject", "checkpointed", "ofUnit", SKIPPED),
+            defect("what is not decided counts", "LoggedObject", "checkpointed", "ofTransaction", SKIPPED),
             defect("decisions are cut off before all know them", "DurableStore", "pruneJournal", "carry", SKIPPED));
 
     static final List<Defect> OF_SEVERAL = Sampled.of(List.of(

@@ -61,7 +61,7 @@ class FieldStartsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"shared, exact", "own, off"})
+    @CsvSource({"shared, on", "own, off"})
     @SlowExcept(1)
     void storeInPostgres_isWholeOrRejected(String name, String shared) throws Exception {
         assumeTrue(PostgresServer.isExpected());

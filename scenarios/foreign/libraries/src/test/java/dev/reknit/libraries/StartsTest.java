@@ -90,7 +90,7 @@ class StartsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"shared, exact", "own, off"})
+    @CsvSource({"shared, on", "own, off"})
     @SlowExcept(1)
     void storeInPostgres_isWholeOrRejected(String name, String shared) throws Exception {
         assumeTrue(PostgresServer.isExpected());

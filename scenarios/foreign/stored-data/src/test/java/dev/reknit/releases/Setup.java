@@ -65,7 +65,7 @@ final class Setup {
             "store.default.type=jdbc",
             "store.default.url=" + Console.DATABASE,
             "store.default.name=" + (shared ? "shared" : "default"),
-            "store.default.shared=" + (shared ? "exact" : "off"),
+            "store.default.shared=" + (shared ? "on" : "off"),
             "locks.type=jdbc",
             "locks.url=" + Console.DATABASE
         };
