@@ -80,8 +80,9 @@ public final class ReliabilityCommand implements Callable<Integer> {
             all = process.lifetimes(last);
         }
         if (all.isEmpty()) {
-            throw new CannotException(
-                    "Process " + pid + " has no guarded method and no redundant field that was called.");
+            throw new CannotException("Process " + pid
+                    + " has no observations. A redundant field has them once it is called,"
+                    + " and a guarded method while successes are counted, as during reknit top.");
         }
         Path folder = plots;
         if (folder != null) {

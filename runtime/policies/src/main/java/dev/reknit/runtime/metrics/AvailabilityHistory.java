@@ -3,7 +3,6 @@ package dev.reknit.runtime.metrics;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Records when a component fails and recovers, in total and for any window of up to a day. To compute windows, it takes
@@ -24,12 +23,12 @@ public final class AvailabilityHistory {
     /** The time at which recording began. Minutes are counted from it. */
     private final long since;
 
-    private final LongAdder failures = new LongAdder();
-
     // This object's monitor guards the remaining fields. The volatile ones are also read without it.
 
     /** The snapshots, oldest first. */
     private final Deque<Snapshot> snapshots = new ArrayDeque<>(0);
+
+    private long failures;
 
     /** The number of outages that have ended. */
     private long repairs;
@@ -109,14 +108,6 @@ public final class AvailabilityHistory {
         }
     }
 
-    /** Counts a failure whose recovery will not be reported. */
-    void failsOnce(long at) {
-        if (at - nextSnapshotAt >= 0) {
-            snapshotIfDue(at);
-        }
-        failures.increment();
-    }
-
     /**
      * Records a change between up and down. The time may precede that of the last change, because threads can arrive in
      * a different order than they read the clock.
@@ -128,7 +119,7 @@ public final class AvailabilityHistory {
         long passed = Math.max(0, at - changedAt);
         snapshotIfDue(at);
         if (fails) {
-            failures.increment();
+            failures++;
         } else {
             repairs++;
             repairedNanos += passed;
@@ -138,7 +129,7 @@ public final class AvailabilityHistory {
     }
 
     /** Takes a snapshot unless this minute has one, and drops those that no window needs. */
-    private synchronized void snapshotIfDue(long at) {
+    private void snapshotIfDue(long at) {
         if (at - nextSnapshotAt >= 0) {
             snapshots.add(currentCounters(at));
             nextSnapshotAt = minuteOf(at) + STEP;
@@ -154,7 +145,7 @@ public final class AvailabilityHistory {
     }
 
     private Snapshot currentCounters(long at) {
-        return new Snapshot(at, failures.sum(), repairs, repairedNanos, down, changedAt);
+        return new Snapshot(at, failures, repairs, repairedNanos, down, changedAt);
     }
 
     /**

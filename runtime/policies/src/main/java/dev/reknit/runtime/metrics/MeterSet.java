@@ -59,7 +59,7 @@ public final class MeterSet {
 
     // The clock used to record outages. It is set before the set is shared, and only if the subject is a method.
     private @Nullable LongSupplier outageClock;
-    private long watchedSinceNanos;
+    private volatile long watchedSinceNanos;
 
     private volatile @Nullable Outages outages;
 
@@ -195,6 +195,16 @@ public final class MeterSet {
     public @Nullable Outages outages() {
         Outages known = outages;
         return known != null || outageClock == null ? known : createOutages(outageClock);
+    }
+
+    /** Notes that the counting of successes has been switched, which begins or ends the observation of outages. */
+    void followCounting() {
+        Outages known = outages;
+        if (outageClock != null && known != null) {
+            known.followCounting(outageClock.getAsLong());
+        } else if (outageClock != null) {
+            watchedSinceNanos = outageClock.getAsLong();
+        }
     }
 
     private synchronized Outages createOutages(LongSupplier nanoTime) {

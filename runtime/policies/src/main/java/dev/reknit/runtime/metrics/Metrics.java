@@ -107,17 +107,11 @@ public final class Metrics {
         if (now != counting) {
             counting = now;
             onCountingSwitched.run();
-            endOutages();
-        }
-    }
-
-    /** Ends all outages, because the successes that would normally end them may no longer be reported. */
-    private void endOutages() {
-        for (WeakReference<MeterSet> each : sets) {
-            MeterSet set = each.get();
-            Outages outages = set == null ? null : set.existingOutages();
-            if (outages != null) {
-                outages.end();
+            for (WeakReference<MeterSet> each : sets) {
+                MeterSet set = each.get();
+                if (set != null) {
+                    set.followCounting();
+                }
             }
         }
     }

@@ -8,14 +8,16 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The observed uptime, downtime and failures of a method, pool or instance.
  *
  * <p>For an instance behind a {@link dev.reknit.Redundant} field, and for the whole pool, an outage begins with the
  * first failed call and ends with the next successful call. A repair is therefore recorded only when a call discovers
- * it. The same applies to a method while successes are counted. Otherwise each call whose caller sees a failure counts
- * as one failure, and repair times are unknown.
+ * it. The same applies to a method while successes are counted. At other times a method is not observed, and a
+ * method that never was has no entry.
  *
  * @param subject the method; the field; or the field, a slash, and the instance
  * @param failures how often the subject went down
@@ -33,7 +35,8 @@ public record Lifetimes(
      * followed by its instances.
      */
     public static List<Lifetimes> of(Environment environment) {
-        return LifetimeHistory.of(environment).addedTo(ofThisRun(environment, AvailabilityHistory.EVER));
+        return observed(
+                LifetimeHistory.of(environment).addedTo(ofThisRun(environment, AvailabilityHistory.EVER)), environment);
     }
 
     /**
@@ -45,7 +48,14 @@ public record Lifetimes(
         if (window.toMinutes() < 1 || window.compareTo(Duration.ofNanos(AvailabilityHistory.LONGEST_WINDOW)) > 0) {
             throw new IllegalArgumentException("window = " + window + "; allowed: from a minute to a day");
         }
-        return ofThisRun(environment, window.toNanos());
+        return observed(ofThisRun(environment, window.toNanos()), environment);
+    }
+
+    private static List<Lifetimes> observed(List<Lifetimes> all, Environment environment) {
+        Set<Lifetimes> unobserved = environment.states().methods().stream()
+                .map(each -> of(each.meters().subject(), AvailabilityHistory.Tally.NONE, 0, 0))
+                .collect(Collectors.toSet());
+        return all.stream().filter(each -> !unobserved.contains(each)).toList();
     }
 
     static List<Lifetimes> ofThisRun(Environment environment, long windowNanos) {
