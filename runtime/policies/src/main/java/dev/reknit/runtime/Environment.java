@@ -332,9 +332,7 @@ public final class Environment {
      */
     public ProgramView view() {
         List<Record> others = new ArrayList<>();
-        for (States.Entry<ViewContributor> each : states.all(ViewContributor.class)) {
-            others.addAll(each.state().views(each.toString(), clock));
-        }
+        states.named(ViewContributor.class, (name, state) -> others.addAll(state.views(name, clock)));
         return ProgramView.of(states.methods().stream().map(MethodStatus::view).toList(), others);
     }
 

@@ -6,6 +6,7 @@ import dev.reknit.runtime.internal.LazyBean;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -230,6 +232,21 @@ public final class States {
     /** Returns all states of a type and its subtypes. The states of classes precede the named states. */
     public <S> List<Entry<S>> all(Class<S> type) {
         return select((key, state) -> type.isAssignableFrom(key.type) ? type.cast(state) : null);
+    }
+
+    /** Passes on the states of a type with their names. Equal names of one kind of state get the package. */
+    <S> void named(Class<S> type, BiConsumer<String, S> action) {
+        Map<List<Object>, List<Entry<S>>> byName = new LinkedHashMap<>();
+        for (Entry<S> each : all(type)) {
+            byName.computeIfAbsent(List.of(each.state.getClass(), each.toString()), _ -> new ArrayList<>())
+                    .add(each);
+        }
+        for (List<Entry<S>> namesakes : byName.values()) {
+            for (Entry<S> each : namesakes) {
+                boolean isAmbiguous = namesakes.size() > 1 && each.bean.isPresent();
+                action.accept(isAmbiguous ? each.bean.get().getName() + "." + each.name : each.toString(), each.state);
+            }
+        }
     }
 
     /**
