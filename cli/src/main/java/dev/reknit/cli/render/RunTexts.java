@@ -4,7 +4,6 @@ import dev.reknit.cli.exit.CannotException;
 import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.operator.Remedies;
 import dev.reknit.workflow.internal.store.RunReader;
@@ -31,21 +30,17 @@ public final class RunTexts {
         if (run.state().hasEnded() || run.state() == RunState.BLOCKED) {
             return withMessage(run.reason(), summary);
         }
-        String due = time.apply(run.due());
-        boolean waiting = run.state() == RunState.WAITING && !run.reason().equals(StoredRun.KEEPS_THREAD);
-        String until = waiting ? "until " + due : "";
+        String until = summary.until() == 0 ? "" : " until " + time.apply(summary.until());
         String activity = switch (summary.activity()) {
-            case QUEUED -> "queued since " + due;
+            case QUEUED -> "queued since " + time.apply(run.due());
             case STRANDED -> "has no live owner";
-            case SLEEPING -> waiting ? until : "in a sleep";
+            case SLEEPING -> run.state() == RunState.WAITING && !until.isEmpty() ? until.strip() : "in a sleep" + until;
             case RECEIVING ->
-                summary.step().isEmpty()
-                        ? "for a child run"
-                        : ("for the message " + summary.step() + " " + until).strip();
+                (summary.step().isEmpty() ? "for a child run" : "for the message " + summary.step()) + until;
             case RETRYING ->
                 "attempt " + summary.attempt() + " of " + summary.step() + " has failed"
-                        + (waiting ? ", next " + due : "");
-            case EXECUTING, NONE -> until;
+                        + (summary.until() == 0 ? "" : ", next " + time.apply(summary.until()));
+            case EXECUTING, NONE -> until.strip();
         };
         return Stream.of(
                         run.cancelled() ? "cancellation requested" : "",

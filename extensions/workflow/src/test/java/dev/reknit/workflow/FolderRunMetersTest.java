@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.metrics.Meter;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,31 @@ class FolderRunMetersTest extends FamilyFixture {
                 .singleElement()
                 .satisfies(each -> assertThat(each.sum()).isEqualTo(HOUR.toNanos()));
         assertThat(meters("", "internal")).isEmpty();
+    }
+
+    @Test
+    void blockBeforeAStep_andAStopDuringASleep_areNoFailedCalls() {
+        environment.metrics().countSuccesses(true);
+        AtomicBoolean hasAddedStep = new AtomicBoolean();
+        WorkflowRun run = startBody(() -> {
+            if (hasAddedStep.get()) {
+                Script.twice(1);
+            }
+            Workflows.sleep(YEAR);
+            return "slept";
+        });
+        hasAddedStep.set(true);
+        run.retry();
+        settle();
+        assertThat(run.state()).isEqualTo(RunState.BLOCKED);
+
+        hasAddedStep.set(false);
+        run.retry();
+        settle();
+        assertThat(run.progress().activity()).isEqualTo(RunProgress.Activity.SLEEPING);
+        redeploy();
+
+        assertThat(sum("ft.invocations.total", "")).isZero();
     }
 
     private long sum(String name, String method) {

@@ -33,10 +33,11 @@ final class Progress {
         if (row == null || history.isEmpty()) { // The run has expired just now.
             return new RunProgress(Activity.STOPPED, "", Optional.empty(), steps, unread);
         }
-        StoredRecord last = history.getLast();
         if (!row.run().isActive()) {
-            return new RunProgress(Activity.STOPPED, failedStep(last, history), Optional.empty(), steps, unread);
+            return new RunProgress(
+                    Activity.STOPPED, failedStep(history.getLast(), history), Optional.empty(), steps, unread);
         }
+        StoredRecord last = RunViews.beforeBlocks(history, history.getLast());
         Optional<String> executingStep = engine.served.values().stream()
                 .flatMap(each -> each.executions.stream())
                 .filter(each -> each.run.id().equals(run.id()))

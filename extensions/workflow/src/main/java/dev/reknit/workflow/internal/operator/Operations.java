@@ -63,7 +63,7 @@ public final class Operations implements WorkflowsMXBean {
     @Override
     public List<Summary> search(Query query, int limit) {
         return store.index().search(query, limit).stream()
-                .map(RunViews::summary)
+                .map(row -> RunViews.summary(row, () -> store.index().records(row.run())))
                 .toList();
     }
 
@@ -88,7 +88,7 @@ public final class Operations implements WorkflowsMXBean {
     /** Describes a run, with the exceptions in the given records. */
     public static Report describe(RunStore.Row row, List<StoredRecord> records) {
         return new Report(
-                RunViews.summary(row),
+                RunViews.summary(row, () -> records),
                 MapRecords.collapse(records).stream().map(RunViews::detail).toList(),
                 remedies(row.run(), records).in(row.run().shownState()));
     }
@@ -111,10 +111,12 @@ public final class Operations implements WorkflowsMXBean {
 
     /** Returns the first few children for which a run waits; none if their record cannot be read. */
     public static List<Awaited> awaitedChildren(Report report) {
-        return report.summary().activity() == Activity.RECEIVING
-                        && !report.records().isEmpty()
-                ? RunViews.awaited(report.records().getLast())
-                : List.of();
+        return report.records().reversed().stream()
+                .filter(each -> report.summary().activity() == Activity.RECEIVING
+                        && each.entry().kind().equals(Kind.AWAIT.name()))
+                .findFirst()
+                .map(RunViews::awaited)
+                .orElse(List.of());
     }
 
     @Override

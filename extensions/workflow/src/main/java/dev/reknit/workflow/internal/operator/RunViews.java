@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +43,10 @@ public final class RunViews {
     private static final int PAGE = 10_000;
     private static final String ENCRYPTED = "(encrypted; pass --key-file or --key-variable)";
     private static final int MAX_AWAITED = 5;
+
+    /** A wait without a limit is stored with a due time in a thousand years. */
+    private static final long NEVER_MILLIS = TimeUnit.DAYS.toMillis(360_000);
+
     private static final Pattern LABEL = Pattern.compile("(.*?) \"(.*?)\"(?:\n|\\z)", Pattern.DOTALL);
 
     private RunViews() {}
@@ -130,22 +136,31 @@ public final class RunViews {
         return last.kind() == Kind.END ? last.name() : "";
     }
 
-    /** Describes the present situation of a run, which follows from its row and its latest record. */
+    /** Describes a run whose history is not at hand. That suffices unless it is active, and was blocked last. */
     public static Summary summary(Row row) {
+        return summary(row, List::of);
+    }
+
+    /**
+     * Describes the present situation of a run. Its row shows whether and why it waits. Its records add the details,
+     * and show the wait of a run that keeps its thread.
+     */
+    public static Summary summary(Row row, Supplier<List<StoredRecord>> history) {
         StoredRun run = row.run();
         StoredRecord last = row.last();
         if (last == null) {
             return withoutRecords(of(run));
         }
-        Activity activity = activity(row, last.kind());
+        StoredRecord current = run.isActive() && last.kind() == Kind.BLOCK ? beforeBlocks(history.get(), last) : last;
+        Activity activity = activity(row, current.kind());
         SlowStep slow = run.isActive() ? row.step() : null;
         boolean showsException = activity == Activity.RETRYING
                 || run.state() == RunState.FAILED
                 || (run.state() == RunState.BLOCKED && last.kind() == Kind.BLOCK);
         String step = switch (activity) {
-            case RETRYING -> last.name();
-            case RECEIVING -> last.name().substring(StoredRun.RECEIVING.length());
-            default -> origin(last);
+            case RETRYING -> current.name();
+            case RECEIVING -> (isParked(run) ? run.reason() : current.name()).substring(StoredRun.RECEIVING.length());
+            default -> origin(current);
         };
         return new Summary(
                 of(run),
@@ -153,29 +168,58 @@ public final class RunViews {
                 last.time(),
                 slow == null ? step : slow.name(),
                 slow == null ? 0 : slow.since(),
-                activity == Activity.RETRYING ? last.attempt() : 0,
-                showsException ? last.error() : "",
-                showsException ? detail(last).message() : run.isActive() ? MapRecords.progress(last) : "",
-                row.owner());
+                activity == Activity.RETRYING ? current.attempt() : 0,
+                showsException ? current.error() : "",
+                showsException ? detail(current).message() : run.isActive() ? MapRecords.progress(current) : "",
+                row.owner(),
+                until(run, activity, current));
     }
 
-    private static Activity activity(Row row, Kind last) {
-        StoredRun run = row.run();
-        boolean waitsWithoutOwner = run.state() == RunState.WAITING
+    /** Returns the record at which a freed run goes on. A replay skips its blocks, and writes no wait again. */
+    public static StoredRecord beforeBlocks(List<StoredRecord> history, StoredRecord last) {
+        return history.reversed().stream()
+                .filter(each -> each.kind() != Kind.BLOCK)
+                .findFirst()
+                .orElse(last);
+    }
+
+    private static boolean isParked(StoredRun run) {
+        return run.state() == RunState.WAITING
                 || (run.state() == RunState.UNDOING && RunReason.of(run).awaitsAttempt());
+    }
+
+    private static Activity activity(Row row, Kind current) {
+        StoredRun run = row.run();
         if (!run.isActive()) {
             return Activity.NONE;
         }
-        if (!waitsWithoutOwner && row.owner().isEmpty()) {
+        if (isParked(run)) {
+            RunReason reason = RunReason.of(run);
+            if (reason.awaitsMessage()) {
+                return Activity.RECEIVING;
+            }
+            if (reason.awaitsAttempt() && current == Kind.ATTEMPT) {
+                return Activity.RETRYING;
+            }
+            return current == Kind.SLEEP && !reason.isRetry() ? Activity.SLEEPING : Activity.QUEUED;
+        }
+        if (row.owner().isEmpty()) {
             return Activity.STRANDED;
         }
-        if (last == Kind.ATTEMPT) {
-            return Activity.RETRYING;
-        }
-        if (row.step() == null && (last == Kind.SLEEP || last == Kind.AWAIT)) {
-            return last == Kind.SLEEP ? Activity.SLEEPING : Activity.RECEIVING;
-        }
-        return waitsWithoutOwner ? Activity.QUEUED : Activity.EXECUTING;
+        return switch (current) {
+            case ATTEMPT -> Activity.RETRYING;
+            case SLEEP -> row.step() == null ? Activity.SLEEPING : Activity.EXECUTING;
+            case AWAIT -> row.step() == null ? Activity.RECEIVING : Activity.EXECUTING;
+            default -> Activity.EXECUTING;
+        };
+    }
+
+    private static long until(StoredRun run, Activity activity, StoredRecord current) {
+        // The payload is empty if the store lacks the encryption key.
+        boolean isRecorded =
+                (activity == Activity.SLEEPING || activity == Activity.RECEIVING) && current.payload().length > 0;
+        long due = isParked(run) ? run.due() : isRecorded ? WaitRecords.dueIn(current) : 0;
+        return due - run.created() < NEVER_MILLIS ? due : 0;
     }
 
     private static Summary withoutRecords(Run run) {

@@ -226,6 +226,7 @@ public interface RunReader {
      * @param error the class of the exception in the latest record; otherwise empty
      * @param message the message of that exception; without one, the progress of a map
      * @param owner the live process that executes it; otherwise empty
+     * @param until when its wait ends, or has ended; 0 if it does not wait, or has no known limit
      */
     record Summary(
             Run run,
@@ -236,7 +237,34 @@ public interface RunReader {
             int attempt,
             String error,
             String message,
-            String owner) {}
+            String owner,
+            long until) {
+        /** Creates a summary that knows the end of a wait only if the run has freed its thread. */
+        @ConstructorParameters({
+            "run",
+            "activity",
+            "changed",
+            "step",
+            "stepSince",
+            "attempt",
+            "error",
+            "message",
+            "owner"
+        })
+        public Summary(
+                Run run,
+                Activity activity,
+                long changed,
+                String step,
+                long stepSince,
+                int attempt,
+                String error,
+                String message,
+                String owner) {
+            boolean isParked = run.state() == RunState.WAITING && !run.reason().equals(StoredRun.KEEPS_THREAD);
+            this(run, activity, changed, step, stepSince, attempt, error, message, owner, isParked ? run.due() : 0);
+        }
+    }
 
     /**
      * A record with the message and stack trace of its exception. The message may instead be the text of a published
