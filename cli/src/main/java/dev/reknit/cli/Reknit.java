@@ -41,6 +41,7 @@ import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.internal.ReleaseName;
 import dev.reknit.runtime.store.FileOwners;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -167,6 +168,12 @@ public final class Reknit {
         if (words.length == 0) {
             line.usage(err);
             return ExitCode.USAGE;
+        }
+        for (String each : words) {
+            if (each.matches("(?s)@[^@].*") && new File(each.substring(1)).isDirectory()) {
+                String text = each + " names a folder, and no file of arguments. If it is a key, write @" + each + ".";
+                return new Refusals().handleParseException(new CommandLine.ParameterException(line, text), words);
+            }
         }
         // Drop --help, which would hide that the command does not exist.
         boolean isUnknown = !words[0].startsWith("-")

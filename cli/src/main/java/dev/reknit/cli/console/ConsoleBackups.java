@@ -2,12 +2,10 @@ package dev.reknit.cli.console;
 
 import dev.reknit.cli.location.LocationArguments;
 import dev.reknit.cli.location.RepositoryArguments;
-import dev.reknit.cli.text.Texts;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.store.Folder;
-import dev.reknit.runtime.store.KeyProvider;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +27,7 @@ final class ConsoleBackups implements AutoCloseable {
     private static final Duration REMOTE_INTERVAL = Duration.ofMinutes(1);
     private static final int MAX_LISTED = 200;
 
-    private final @Nullable KeyProvider keys;
+    private final ConsoleOptions options;
     private final boolean hasGiven;
     private final Map<String, ConsolePoller<Listing>> repositories = new ConcurrentHashMap<>();
 
@@ -53,8 +51,9 @@ final class ConsoleBackups implements AutoCloseable {
         }
     }
 
-    ConsoleBackups(@Nullable KeyProvider keys, @Nullable BackupTarget given) {
-        this.keys = keys;
+    ConsoleBackups(ConsoleOptions options) {
+        this.options = options;
+        BackupTarget given = options.repository();
         hasGiven = given != null;
         if (given != null) {
             watch(given);
@@ -83,7 +82,7 @@ final class ConsoleBackups implements AutoCloseable {
     }
 
     private Listing list(BackupTarget target, @Nullable Listing last) throws IOException {
-        try (BackupRepository repository = RepositoryArguments.openToRead(target, keys);
+        try (BackupRepository repository = RepositoryArguments.openToRead(target, options.keys());
                 Folder folder = target.read("")) {
             Set<String> files = Set.copyOf(folder.list());
             // The search for missing packs reads the contents of each backup, so it is repeated only after a change.
@@ -112,7 +111,7 @@ final class ConsoleBackups implements AutoCloseable {
             if (failure != null) {
                 to.warning("backups", "The backups in " + target + " cannot be listed", failure);
             } else if (listing != null) {
-                String verify = "reknit verify " + Texts.argument(target);
+                String verify = options.verifyCommand(target);
                 listing.unreadable.forEach(
                         (number, reason) -> to.error("backups", "Backup " + number + " is unreadable", reason, verify));
                 if (listing.backups.isEmpty() && listing.unreadable.isEmpty()) {
@@ -130,13 +129,16 @@ final class ConsoleBackups implements AutoCloseable {
         return Duration.between(backup.ended(), Instant.now());
     }
 
-    ConsoleJson page(ConsoleReading reading) {
+    /** Returns the data of the page. The ages go on from the time of the reading, if there is one. */
+    ConsoleJson page(ConsoleReading reading, @Nullable Instant readAt) {
+        long passed =
+                readAt == null ? 0 : Duration.between(readAt, Instant.now()).toSeconds();
         List<ConsoleJson> schedules = new ArrayList<>();
         reading.gauge("ft.backup.age")
                 .forEach((store, seconds) -> schedules.add(new ConsoleJson()
                         .with("store", store)
                         .with("target", reading.backupTargets().get(store))
-                        .with("ageSeconds", seconds)
+                        .with("ageSeconds", seconds + passed)
                         .with("written", reading.backupRuns(store, "written"))
                         .with("failed", reading.backupRuns(store, "failed"))
                         .with("failure", reading.backupFailure(store))));

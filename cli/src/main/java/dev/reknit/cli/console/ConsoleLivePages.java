@@ -1,7 +1,6 @@
 package dev.reknit.cli.console;
 
 import dev.reknit.cli.exit.CannotException;
-import dev.reknit.cli.text.Texts;
 import dev.reknit.console.Endpoint;
 import dev.reknit.runtime.reliability.Lifetimes;
 import dev.reknit.runtime.reliability.ReliabilityReport;
@@ -11,6 +10,7 @@ import dev.reknit.runtime.view.GuardedView;
 import dev.reknit.runtime.view.PolicyView;
 import dev.reknit.runtime.view.PoolView;
 import dev.reknit.runtime.view.ProgramView;
+import dev.reknit.workflow.internal.operator.Remedies;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -99,7 +99,7 @@ record ConsoleLivePages(ConsoleProgram program) {
      */
     static @Nullable String breakerCommand(ConsoleProgram program, BreakerView breaker) {
         return program.reading().operable().contains(breaker.name())
-                ? "reknit breaker " + program.pid() + " " + Texts.argument(breaker.name())
+                ? "reknit breaker " + program.pid() + " " + Remedies.quoted(breaker.name())
                         + (breaker.state().equals("CLOSED") ? " open" : " reset")
                 : null;
     }

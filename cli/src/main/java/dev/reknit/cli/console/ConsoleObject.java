@@ -12,6 +12,7 @@ import dev.reknit.cli.inspect.StoredObject;
 import dev.reknit.cli.state.State;
 import dev.reknit.cli.state.StateLine;
 import dev.reknit.console.Query;
+import dev.reknit.console.Secrets;
 import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.pack.Identity;
 import dev.reknit.runtime.journal.records.JournalRecord;
@@ -137,15 +138,17 @@ final class ConsoleObject {
 
     /**
      * Describes a call. Any argument may be a secret, so the values appear only on request, and only if the names of
-     * the parameters are known, by which the obvious secrets are masked.
+     * the parameters are known, by which the obvious secrets are masked. A method such as {@code setPassword}
+     * shows none.
      */
     private ConsoleJson call(Instant time, String method, @Nullable State arguments) {
         String shown = "";
         if (arguments != null) {
             Map<String, ?> parts = arguments.parts(arguments.root());
-            shown = parts.isEmpty() || (showsArguments && !parts.containsKey(".arg0"))
+            boolean namesSecret = Secrets.isSecret(method.substring(method.lastIndexOf('.') + 1));
+            shown = parts.isEmpty() || (showsArguments && !namesSecret && !parts.containsKey(".arg0"))
                     ? StateLine.of(ConsoleTree.masked(arguments, arguments.root()))
-                    : "(…)";
+                    : "(" + (showsArguments && namesSecret ? Secrets.MASK : "…") + ")";
         }
         return new ConsoleJson().with("time", time).verbatim("text", method + shown);
     }

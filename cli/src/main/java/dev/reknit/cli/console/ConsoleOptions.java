@@ -2,7 +2,10 @@ package dev.reknit.cli.console;
 
 import dev.reknit.runtime.durable.backup.BackupTarget;
 import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.workflow.internal.operator.Remedies;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,4 +18,11 @@ public record ConsoleOptions(
         @Nullable KeyProvider keys,
         List<String> keyOptions,
         @Nullable BackupTarget repository,
-        boolean showsArguments) {}
+        boolean showsArguments) {
+    /** Returns the command that verifies a store or repository. */
+    String verifyCommand(String place) {
+        return Stream.concat(Stream.of(place), keyOptions.stream())
+                .map(Remedies::quoted)
+                .collect(Collectors.joining(" ", "reknit verify ", ""));
+    }
+}

@@ -2,6 +2,7 @@ package dev.reknit.cli.console;
 
 import dev.reknit.cli.exit.FailureText;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -20,6 +21,7 @@ final class ConsolePoller<T> implements AutoCloseable {
 
     private final Thread thread;
     private volatile @Nullable T value;
+    private volatile @Nullable Instant readAt;
     private volatile @Nullable String failure;
     private volatile @Nullable Long busySince;
     private volatile boolean closed;
@@ -51,7 +53,9 @@ final class ConsolePoller<T> implements AutoCloseable {
 
     private void read(Callable<T> reading) {
         try {
+            Instant began = Instant.now();
             value = reading.call();
+            readAt = began;
             failure = null;
         } catch (Exception e) {
             failure = FailureText.of(e, false);
@@ -64,6 +68,12 @@ final class ConsolePoller<T> implements AutoCloseable {
     @Nullable
     T value() {
         return value;
+    }
+
+    /** Returns when the last successful reading began; null before the first. */
+    @Nullable
+    Instant readAt() {
+        return readAt;
     }
 
     /** Returns why the last reading failed; null if it did not. */

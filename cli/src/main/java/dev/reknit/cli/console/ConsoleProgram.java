@@ -10,6 +10,7 @@ import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.store.ClusterMXBean;
 import dev.reknit.runtime.store.MemberStatus;
 import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.view.StoreView;
 import dev.reknit.workflow.internal.store.RunReader;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -100,7 +101,9 @@ public final class ConsoleProgram implements AutoCloseable {
         // Asked after the reading, which lacks the stores that a shutdown hook has closed.
         if (runtime.stopping()) {
             stopping = true;
-            throw new CannotException("It is stopping.");
+            if (readAt != null) {
+                throw new CannotException("It is stopping.");
+            }
         }
         Instant now = Instant.now();
         rates.add(now.toEpochMilli(), reading.view().methods());
@@ -141,6 +144,13 @@ public final class ConsoleProgram implements AutoCloseable {
         return problems;
     }
 
+    /** Returns the stores that may have runs. A process that is stopping may no longer tell which ones do. */
+    List<String> workflowStores() {
+        return runProblems().isEmpty() && stopping
+                ? reading().view().stores().stream().map(StoreView::name).toList()
+                : List.copyOf(runProblems().keySet());
+    }
+
     List<String> closedWorkflowStores() {
         return runProblems().keySet().stream()
                 .filter(each -> !workflows.containsKey(each))
@@ -166,7 +176,7 @@ public final class ConsoleProgram implements AutoCloseable {
     ConsoleJson runs(Query query) {
         String outage = outage();
         RunReader runs = workflows.get(query.text("store"));
-        if (outage != null || runs == null) {
+        if ((outage != null && !stopping) || runs == null) {
             throw new CannotException(Objects.requireNonNullElse(outage, "The store executes no workflows."));
         }
         String prefix = RunTexts.commandPrefix(pid, workflows.size() > 1 ? query.text("store") : null);
@@ -194,7 +204,7 @@ public final class ConsoleProgram implements AutoCloseable {
         return stopping || hasEnded();
     }
 
-    private boolean hasEnded() {
+    boolean hasEnded() {
         return handle.isPresent() && !handle.get().isAlive();
     }
 

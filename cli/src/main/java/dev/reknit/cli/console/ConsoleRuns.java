@@ -6,14 +6,15 @@ import dev.reknit.cli.text.Texts;
 import dev.reknit.console.Query;
 import dev.reknit.console.Secrets;
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.operator.Operations;
 import dev.reknit.workflow.internal.operator.Remedies;
+import dev.reknit.workflow.internal.operator.RunViews;
 import dev.reknit.workflow.internal.store.RunReader;
 import dev.reknit.workflow.internal.store.RunReader.Detail;
 import dev.reknit.workflow.internal.store.RunReader.Report;
 import dev.reknit.workflow.internal.store.RunReader.Run;
 import dev.reknit.workflow.internal.store.RunReader.Summary;
+import dev.reknit.workflow.internal.store.RunStore.Count;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsoleRuns {
     private static final int PAGE = 50;
     private static final int MAX_RECORDS = 1_000;
+    private static final int MAX_COUNTED = 5_000;
     private static final int MAX_TRACES = 10;
     private static final int MAX_DETAIL_COLUMNS = 400;
 
@@ -74,9 +76,18 @@ final class ConsoleRuns {
         return page.with("hasMore", found.size() > PAGE)
                 .with("readAt", asOf)
                 .verbatim("retryAll", retryAll(prefix, selection))
-                .verbatim("counts", runs.counts())
+                .verbatim("counts", counts(runs, selection.tenant()))
                 .verbatim(
                         "runs", found.stream().limit(PAGE).map(ConsoleRuns::row).toList());
+    }
+
+    /** A store has no counts by tenant, so the runs of one are read. Returns null if they are too many for that. */
+    private static @Nullable List<Count> counts(RunReader runs, String tenant) {
+        if (tenant.isEmpty()) {
+            return runs.counts();
+        }
+        List<Summary> all = runs.search(RunViews.queryAfter(null, null, "", "").ofTenant(tenant), MAX_COUNTED + 1);
+        return all.size() > MAX_COUNTED ? null : RunViews.count(all.stream().map(Summary::run));
     }
 
     private static RunReader.Query selection(Query query, long asOf) {
@@ -161,11 +172,7 @@ final class ConsoleRuns {
                 .with("activity", summary.activity())
                 .with("created", run.created())
                 .with("changed", summary.changed())
-                .with(
-                        "due",
-                        run.state() == RunState.WAITING && !run.reason().equals(StoredRun.KEEPS_THREAD)
-                                ? run.due()
-                                : null)
+                .with("due", summary.until() == 0 ? null : summary.until())
                 .with("hangs", RunProblems.hangs(summary))
                 .verbatim("detail", detail(summary));
     }

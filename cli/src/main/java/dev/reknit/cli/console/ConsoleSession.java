@@ -6,6 +6,7 @@ import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.console.Endpoint;
 import dev.reknit.console.Query;
 import dev.reknit.console.RequestException;
+import dev.reknit.runtime.view.StoreView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
@@ -34,7 +36,7 @@ public final class ConsoleSession implements AutoCloseable {
         this.program = program;
         this.options = options;
         title = program.name();
-        backups = new ConsoleBackups(options.keys(), options.repository());
+        backups = new ConsoleBackups(options);
     }
 
     public ConsoleSession(StoreLocation place, ConsoleOptions options) throws IOException {
@@ -44,7 +46,7 @@ public final class ConsoleSession implements AutoCloseable {
             place.openToRead().close(); // Fails before the server starts if there is no store.
         }
         title = place.toString();
-        backups = new ConsoleBackups(options.keys(), options.repository());
+        backups = new ConsoleBackups(options);
         ConsoleStore store = new ConsoleStore(place, options);
         store.verify();
         store.watchRuns();
@@ -57,11 +59,9 @@ public final class ConsoleSession implements AutoCloseable {
             endpoints.putAll(new ConsoleLivePages(program).endpoints());
         }
         endpoints.put("status", query -> status());
-        endpoints.put("backups", query -> backups.page(reading()));
+        endpoints.put("backups", query -> backups.page(reading(), program == null ? null : program.readAt()));
         endpoints.put("objects", query -> store(query).objects(query));
-        endpoints.put(
-                "runs",
-                query -> program == null || program.isStopped() ? store(query).runs(query) : program.runs(query));
+        endpoints.put("runs", this::runs);
         endpoints.put("history", query -> store(query).object(query, ConsoleObject::history));
         endpoints.put("state", query -> store(query).object(query, ConsoleObject::state));
         endpoints.put("difference", query -> store(query).object(query, ConsoleObject::difference));
@@ -77,6 +77,15 @@ public final class ConsoleSession implements AutoCloseable {
         return endpoints;
     }
 
+    /** A process that is stopping may close a store at any moment, so it is asked only if the folder is unknown. */
+    private ConsoleJson runs(Query query) {
+        boolean asksProcess = program != null
+                && (!program.isStopped() || (!program.hasEnded() && folderOf(query.text("store")) == null));
+        return asksProcess
+                ? Objects.requireNonNull(program).runs(query)
+                : store(query).runs(query);
+    }
+
     private ConsoleReading reading() {
         return program == null ? ConsoleReading.EMPTY : program.reading();
     }
@@ -84,14 +93,14 @@ public final class ConsoleSession implements AutoCloseable {
     private ConsoleJson status() {
         ConsoleJson status = new ConsoleJson()
                 .with("title", title)
-                .verbatim(
-                        "workflowStores",
-                        program == null ? List.of() : program.runProblems().keySet())
+                .verbatim("keyOptions", options.keyOptions())
+                .verbatim("workflowStores", program == null ? List.of() : program.workflowStores())
                 .with("stores", reading().view().stores());
         ConsoleProblems problems = new ConsoleProblems();
         stores.values().forEach(each -> each.report(problems));
         if (program == null) {
-            status.with("verification", Objects.requireNonNull(stores.get("")).verification());
+            ConsoleStore store = Objects.requireNonNull(stores.get(""));
+            status.with("verification", store.verification()).with("runsReadAt", store.runsReadAt());
         } else {
             status.with("pid", program.pid()).with("outage", program.outage()).with("readAt", program.readAt());
             problems.add(program);
@@ -110,19 +119,34 @@ public final class ConsoleSession implements AutoCloseable {
     }
 
     private StoreLocation locate(String name) {
-        String where = reading().view().stores().stream()
-                .filter(each -> each.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new CannotException("There is no store " + name + "."))
-                .where();
-        Path folder = where.contains("jdbc:")
-                ? null
-                : Objects.requireNonNull(program).workingDirectory().resolve(where);
-        if (folder == null || !Files.isDirectory(folder)) {
-            throw new CannotException("Store " + name + " is in " + where + ", which is not a folder on this machine."
-                    + " For a database, run reknit console with its URL and credentials.");
+        Path folder = folderOf(name);
+        if (folder != null) {
+            return new StoreLocation(folder);
         }
-        return new StoreLocation(folder);
+        throw new CannotException(whereIs(name)
+                .map(where -> "Store " + name + " is in " + where + ", which is not a folder on this machine."
+                        + " For a database, run reknit console with its URL and credentials.")
+                .orElse(
+                        program != null && program.isStopped()
+                                ? "Store " + name
+                                        + " was closed before the console found it."
+                                        + " Run reknit console with its folder or URL."
+                                : "There is no store " + name + "."));
+    }
+
+    private @Nullable Path folderOf(String store) {
+        return whereIs(store)
+                .filter(where -> !where.contains("jdbc:"))
+                .map(where -> Objects.requireNonNull(program).workingDirectory().resolve(where))
+                .filter(Files::isDirectory)
+                .orElse(null);
+    }
+
+    private Optional<String> whereIs(String store) {
+        return reading().view().stores().stream()
+                .filter(each -> each.name().equals(store))
+                .findFirst()
+                .map(StoreView::where);
     }
 
     @Override

@@ -12,7 +12,6 @@ import dev.reknit.cli.location.StoreLocation;
 import dev.reknit.cli.process.FolderOwner;
 import dev.reknit.cli.render.FindingsReport;
 import dev.reknit.cli.render.RunTexts;
-import dev.reknit.cli.text.Texts;
 import dev.reknit.console.Query;
 import dev.reknit.console.Secrets;
 import dev.reknit.runtime.durable.pack.Identity;
@@ -95,14 +94,16 @@ final class ConsoleStore implements AutoCloseable {
         });
     }
 
-    /**
-     * Starts looking for runs that need attention. A shared store is polled. Any other store is checked only once,
-     * because the check has to read the journal.
-     */
+    /** Starts looking for runs that need attention. */
     void watchRuns() {
-        boolean hasRows = place.hasSharedRuns(keys);
         runProblems = new ConsolePoller<>(
-                hasRows ? RUNS_INTERVAL : null, hasRows ? this::problemsOfRows : this::problemsOfSavedRuns);
+                RUNS_INTERVAL, place.hasSharedRuns(keys) ? this::problemsOfRows : this::problemsOfSavedRuns);
+    }
+
+    /** Returns the time of the runs on the overview; null until they have been read. */
+    @Nullable
+    Instant runsReadAt() {
+        return Objects.requireNonNull(runProblems).readAt();
     }
 
     private List<RunProblems.Problem> problemsOfRows() {
@@ -147,7 +148,7 @@ final class ConsoleStore implements AutoCloseable {
     }
 
     void report(ConsoleProblems to) {
-        String command = "reknit verify " + Texts.argument(place.forCommand());
+        String command = options.verifyCommand(place.forCommand());
         ConsolePoller<Verdict> poller = verification;
         Verdict verdict = poller == null ? null : poller.value();
         String failure = poller == null ? null : poller.failure();

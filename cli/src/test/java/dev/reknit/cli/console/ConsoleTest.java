@@ -67,6 +67,13 @@ class ConsoleTest {
     }
 
     @Test
+    void keyThatNamesAFolderOfArguments_isRefusedWithItsSpelling() {
+        assertThat(Shelf.run("show", folder, "Shop", "@" + folder).err())
+                .contains("write @@" + folder)
+                .doesNotContain("Exception");
+    }
+
+    @Test
     void commandLogging_showsCallsAndComparesCheckpoints() throws IOException {
         Shelf.fill(folder);
         try (ConsoleSession session = new ConsoleSession(new StoreLocation(folder), options(true))) {

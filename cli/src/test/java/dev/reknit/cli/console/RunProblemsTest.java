@@ -12,7 +12,9 @@ import dev.reknit.workflow.internal.store.RunStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -100,6 +102,17 @@ class RunProblemsTest {
                         "Run orphan of order has no live owner",
                         "Runs of order, version 1, are overdue");
         assertThat(problems.get(0).detail()).isEqualTo("in charge since 3 h ago; in process 7 on web-2");
+    }
+
+    @Test
+    void counts_followTheTenantFilter() {
+        List<Summary> runs = Stream.of("ann", "ann", "bob")
+                .map(tenant -> new Run("order", tenant, 1, RunState.DONE, now, now, false, "", tenant))
+                .map(run -> new Summary(run, Activity.NONE, now, "", 0, 0, "", "", ""))
+                .toList();
+
+        assertThat(ConsoleRuns.page(new Given(runs), new dev.reknit.console.Query(Map.of("tenant", "ann")), ""))
+                .containsEntry("counts", List.of(new RunStore.Count("order", 1, RunState.DONE, 2, now)));
     }
 
     private Summary failed(String key, String step, String message) {

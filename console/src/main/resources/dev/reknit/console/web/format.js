@@ -32,10 +32,13 @@ export function duration(seconds) {
 
 export const bytes = count => scaled(count, [[2 ** 30, 'GiB'], [2 ** 20, 'MiB'], [2 ** 10, 'KiB'], [1, 'B']]);
 
-/** Joins a command line for a POSIX shell. Control characters become escapes, since a terminal would obey them. */
+/**
+ * Joins a command line for a POSIX shell. Control characters become escapes, since a terminal would obey them.
+ * A leading @ is doubled, since it would name a file of arguments.
+ */
 export function shell(...parts) {
   const escape = letter => `'$'\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}''`;
   const quote = text => `'${text.replaceAll("'", "'\\''").replace(/\p{Cc}/gu, escape)}'`;
-  return parts.filter(each => each != null).map(String)
+  return parts.filter(each => each != null).map(each => String(each).replace(/^@(?=.)/s, '@@'))
     .map(each => /^[\w./:@%+=,-]+$/.test(each) ? each : quote(each)).join(' ');
 }

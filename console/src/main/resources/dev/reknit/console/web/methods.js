@@ -61,7 +61,7 @@ function Method({id}) {
   return loaded(useLive('method', {id}), method => [
     p({class: 'trail'}, a({href: href('methods')}, 'All methods'), ' / ', b(id)),
     h(Charts, {method: id}),
-    div({class: 'columns'}, method.view.policies.map(policy),
+    div({class: 'columns wide'}, method.view.policies.map(policy),
       method.view.disabled.map(each => settings(each, badge('warning', 'off')))),
     reliability(method.reliability),
     h(Events, {method: method.site}),

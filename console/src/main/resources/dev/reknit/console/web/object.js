@@ -6,7 +6,7 @@ import {card, command, loaded, muted, note, table, textBox} from './widgets.js';
 
 const {a, b, button, code, del, details, div, form, ins, li, ol, p, s, span, summary, ul} = tags;
 
-export function StoredObject({parameters, generation, refresh}) {
+export function StoredObject({parameters, keyOptions, generation, refresh}) {
   const {store, name, key, at, checkpoint, since, until} = parameters;
   const object = {store, name, key};
   const selection = {...object, generation, at: withOffset(at), checkpoint};
@@ -25,7 +25,7 @@ export function StoredObject({parameters, generation, refresh}) {
       h(History, {object, generation, at, checkpoint, until}),
       div({class: 'stack'},
         h(Difference, {query: {...selection, since: withOffset(since)}}),
-        h(State, {selection, key: JSON.stringify(object)}))),
+        h(State, {selection, keyOptions, key: JSON.stringify(object)}))),
   ];
 }
 
@@ -58,7 +58,7 @@ function Difference({query}) {
     }, remark ?? 'Nothing changed.')));
 }
 
-function State({selection}) {
+function State({selection, keyOptions}) {
   const result = useApi('state', selection);
   // Open nodes are remembered by their labels, so that they stay open from one commit to the next.
   const [opened] = useState(() => new Set());
@@ -68,7 +68,7 @@ function State({selection}) {
     ul({class: 'tree'},
       h(Nodes, {data, opened, trail: '', query: {...selection, position: data.position, path: '', offset: 0}})),
     note(command(shell('reknit', 'show', ...checkpoint ? ['--checkpoint', checkpoint] : ['--at', data.position],
-      key?.startsWith('-') ? '--' : null, data.place, name, key))),
+      ...keyOptions, key?.startsWith('-') ? '--' : null, data.place, name, key))),
   ]));
 }
 

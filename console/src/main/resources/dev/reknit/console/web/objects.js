@@ -17,6 +17,7 @@ export function Objects({status, parameters}) {
   const properties = {
     parameters: {store: status.stores[0]?.name, ...parameters},
     stores: status.stores.map(each => each.name),
+    keyOptions: status.keyOptions,
     generation,
     refresh: button({type: 'button', onClick: () => setGeneration(Date.now())}, 'Refresh'),
   };

@@ -3,7 +3,7 @@ import {href} from './api.js';
 import {Charts} from './charts.js';
 import {h, tags} from './dom.js';
 import {Events} from './events.js';
-import {number} from './format.js';
+import {dateTime, number} from './format.js';
 import {badge, card, command, muted, note, table} from './widgets.js';
 
 const {a, div, li, p, ul} = tags;
@@ -11,6 +11,7 @@ const {a, div, li, p, ul} = tags;
 export function Overview({status}) {
   return [
     problems(status),
+    status.runsReadAt && note(`The runs are as of ${dateTime(status.runsReadAt)}.`),
     status.unchecked.map(each => note(each)),
     status.pid ? [h(Charts), h(Events), stores(status.stores)] : verification(status),
   ];

@@ -63,8 +63,9 @@ function Table({rows, columns}) {
       button({onClick: () => setLimit(limit + 4 * ROWS)}, `Show more (${number(rows.length - limit)} left)`)));
 }
 
-// The folder of a file is in the tooltip.
-const origin = from => div({class: 'origin', title: from}, from.replace(/^[^,]*[/\\](?=[^/\\]+:\d+$)/, ''));
+// The folder of a file is in the tooltip. A key may break after each slash.
+const origin = from => div({class: 'origin', title: from},
+  from.replace(/^[^,]*[/\\](?=[^/\\]+:\d+$)/, '').split(/(?<=\/)/).map(part => [part, h('wbr')]));
 
 /** Shows the attributes of a policy with their origins, the defaults last. */
 export function settings({name, values}, remark) {

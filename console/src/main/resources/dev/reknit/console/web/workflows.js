@@ -4,7 +4,7 @@ import {h, tags, useState} from './dom.js';
 import {dateTime, duration, number, shell, time, words} from './format.js';
 import {alert, badge, card, command, loaded, muted, note, table, textBox} from './widgets.js';
 
-const {a, button, details, div, form, input, option, pre, select, span, summary} = tags;
+const {a, b, button, details, div, form, input, option, pre, select, span, summary} = tags;
 
 const TONES = {
   RUNNING: 'good', WAITING: 'accent', BLOCKED: 'error', UNDOING: 'warning', DONE: 'good', FAILED: 'error',
@@ -49,23 +49,27 @@ function Runs({status, parameters}) {
   }
   const selection = selectionIn(parameters);
   return [
-    card('Workflows', refresh, paused, loaded(result, data => counts(data.counts, store))),
+    card(selection.tenant ? `Workflows of tenant ${selection.tenant}` : 'Workflows', refresh, paused,
+      loaded(result, data => counts(data.counts, selection))),
     card('Runs, newest first', filters(status.workflowStores, result.data?.counts ?? [], selection, reload),
-      result.data && listing(result.data, selection, parameters.afterName)),
+      result.data && listing(result.data, selection, parameters.afterName),
+      result.data?.runs.length === 0 && status.workflowStores.filter(each => each !== store).map(each =>
+        note(a({href: href('workflows', {...selection, store: each})}, `Search store ${each}`)))),
   ];
 }
 
-function counts(all, store) {
+function counts(all, {store, tenant}) {
+  if (!all) return note('The tenant has too many runs to count.');
   const workflows = [...new Set(all.map(each => each.name))].sort();
   const cell = state => workflow => {
     const runs = all.filter(each => each.name === workflow && each.state === state)
       .reduce((sum, each) => sum + each.runs, 0);
-    return runs ? a({href: href('workflows', {store, workflow, state})}, number(runs)) : muted('0');
+    return runs ? a({href: href('workflows', {store, tenant, workflow, state})}, number(runs)) : muted('0');
   };
   return table(workflows, {
-    'Workflow': workflow => a({href: href('workflows', {store, workflow})}, workflow),
+    'Workflow': workflow => a({href: href('workflows', {store, tenant, workflow})}, workflow),
     ...Object.fromEntries(STATES.map(state => [`>${state[0]}${words(state).slice(1)}`, cell(state)])),
-  }, 'The store has no runs.');
+  }, `The ${tenant ? 'tenant' : 'store'} has no runs.`);
 }
 
 function filters(stores, all, selection, reload) {
@@ -156,8 +160,8 @@ function timeline({run, records, omitted, remedies, caveat, unread, unreadCount,
     table(rows, {
       'Time': each => when(each.time),
       'Step': step,
-      'Record': each => div({class: 'detail'}, `${words(each.kind)} `,
-        each.kind === 'BLOCK' ? each.name : each.error, each.message && `: ${each.message.slice(0, 300)}`),
+      'Record': each => div({class: 'detail'}, b(words(each.kind)),
+        each.kind === 'BLOCK' ? `: ${each.name}` : ` ${each.error}`, each.message && `: ${each.message.slice(0, 300)}`),
       '>Attempt': each => each.attempt || '',
       '>Since previous': each => duration((each.time - each.from) / 1000),
       'Timeline': each => div({class: 'timeline'}, div({
