@@ -61,6 +61,12 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-spring-boot-starter</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
         <!-- Keeps its objects in memory, so it needs no client of any cloud. -->
         <dependency>
             <groupId>org.gaul</groupId>

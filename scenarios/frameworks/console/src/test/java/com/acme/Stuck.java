@@ -72,6 +72,18 @@ public final class Stuck {
                 }
                 return "started";
             }
+            case "start" -> {
+                Workflows.start(() -> order(key, login()));
+                return "started";
+            }
+            case "change" -> {
+                BROKEN.add(key);
+                Workflows.find("order", key).orElseThrow().retry();
+                return "changed";
+            }
+            case "mistake" -> {
+                return Workflows.send("order", key, "amount", "text");
+            }
             case "send" -> {
                 return Workflows.send("order", key, "amount", 1L);
             }
@@ -133,6 +145,9 @@ public final class Stuck {
 
     @Workflow(name = "order", failOn = IllegalStateException.class)
     static Object order(@Key String key, Login login) {
+        if (key.startsWith("sleep") && BROKEN.contains(key)) {
+            quote(key); // A step that the history lacks.
+        }
         switch (key.replaceAll("\\d", "")) {
             case "body" -> failIfBroken(key);
             case "heap" -> {
@@ -142,6 +157,24 @@ public final class Stuck {
             }
             case "message" -> {
                 return amount();
+            }
+            case "message-handler" -> {
+                try {
+                    return amount();
+                } finally {
+                    charge("notice");
+                }
+            }
+            case "sleep" -> Workflows.sleep(Duration.ofDays(3));
+            case "sleep-handler" -> {
+                try {
+                    Workflows.sleep(Duration.ofDays(3));
+                } finally {
+                    charge("notice");
+                }
+            }
+            case "parent" -> {
+                return Workflows.startChild(() -> linger(key)).await();
             }
             case "message-and-charge" -> {
                 long sum = amount() + amount();
@@ -236,6 +269,11 @@ public final class Stuck {
             new CompletableFuture<>().join();
         }
         return "paid";
+    }
+
+    @Workflow
+    static long linger(String key) {
+        return amount();
     }
 
     @Workflow

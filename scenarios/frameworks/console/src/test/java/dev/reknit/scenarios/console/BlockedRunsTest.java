@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Frees blocked runs by the commands of their events and of the manual, in a folder and in an encrypted database. */
+/** Frees blocked runs by the commands of their events, their pages and the manual, in a folder and in a database. */
 @Timeout(600)
 class BlockedRunsTest {
     /** The key and the final outcome of a run for each row of the manual's table. */
@@ -100,7 +100,67 @@ class BlockedRunsTest {
         showsValues();
     }
 
-    private void free(String key, String action) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"folder", "encrypted"})
+    @SlowExcept(1)
+    void runThatItsPageHasFreed_hasTheActivityOfOneThatWasNeverBlocked(String store) throws Exception {
+        configure(store);
+        start(Stuck.class.getName(), "prepare");
+        try (Browser browser = new Browser();
+                Jvm console = shared == null
+                        ? Jvm.console(folder, application.process().pid())
+                        : Jvm.console(folder, (Object[]) shared.arguments())) {
+            browser.driver.get(console.readLine());
+            for (String row : ROWS) {
+                String key = row.split(":", 2)[0];
+                String twin = key.equals("undo") ? "undo0" : "calm";
+                application.ask("start " + twin);
+                String expected = browser.activity(twin, "(done|failed).*");
+                block(key);
+                freeByItsPage(browser, key);
+                browser.activity(key, Pattern.quote(expected));
+            }
+            blockedWhileWaiting(browser, "message", "mistake", "waiting for the message amount until 24 h .* due 20");
+            blockedWhileWaiting(browser, "message-handler", "mistake", "running for the message amount until 24 h .*");
+            blockedWhileWaiting(browser, "sleep", "change", "waiting until 3 d from now .* due 20");
+            assertThat(runs(0, "show order message1")).contains("for the message amount until");
+            application.ask("start sleep-handler");
+            browser.activity("sleep-handler", "running in a sleep until 3 d from now.* due 20");
+            application.ask("start parent");
+            browser.activity("parent", "waiting for a child run · version 1");
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
+
+    private void blockedWhileWaiting(Browser browser, String kind, String cause, String activity) throws IOException {
+        String key = kind + 1;
+        application.ask("start " + kind + 0);
+        application.ask("start " + key);
+        String expected = browser.activity(kind + 0, activity);
+        browser.activity(key, Pattern.quote(expected));
+        application.ask(cause + " " + key);
+        application.ask("advice " + key);
+        pauseWhileBlocked(key);
+        browser.openRun(key).shows("block: its code does not fit");
+        freeByItsPage(browser, key);
+        browser.activity(key, Pattern.quote(expected));
+    }
+
+    /** The first command of a paused store's page resumes it. */
+    private void freeByItsPage(Browser browser, String key) throws IOException {
+        application.ask("fix " + key);
+        browser.activity(key, "blocked .*");
+        if (key.matches("large|wrong")) {
+            browser.submit("result", key.equals("wrong") ? "--string=R-1" : "R-1")
+                    .shows("--string=R-1");
+        }
+        Jvm.paste(browser.copy(1).replace("***", SharedStore.PASSWORD));
+        browser.activity(key, "waiting queued since .*");
+        runs(0, "resume");
+    }
+
+    /** Blocks a run, and returns the advice of its event. */
+    private String block(String key) throws IOException {
         application.ask("break " + key);
         String advice = application.ask("advice " + key);
         if (key.equals("wrong")) {
@@ -109,7 +169,12 @@ class BlockedRunsTest {
             runs(0, "complete order wrong charge --int 1 --force");
             advice = application.ask("advice wrong");
         }
-        // The pause keeps automatic replays from freeing the run. One may have begun already.
+        pauseWhileBlocked(key);
+        return advice;
+    }
+
+    /** The pause keeps automatic replays from freeing the run. One may have begun already. */
+    private void pauseWhileBlocked(String key) {
         Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> {
             runs(0, "pause");
             boolean isBlocked = run("show -- order " + key).code == 1;
@@ -118,6 +183,10 @@ class BlockedRunsTest {
             }
             return isBlocked;
         });
+    }
+
+    private void free(String key, String action) throws IOException {
+        String advice = block(key);
         if (key.equals("large")) { // A retry would execute the step a second time.
             assertThat(runs(0, "retry --state blocked --key-contains large")).contains("0 runs. Skipped 1");
         }

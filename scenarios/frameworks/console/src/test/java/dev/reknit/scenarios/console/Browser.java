@@ -6,6 +6,8 @@ import com.acme.Shop;
 import dev.reknit.samples.postgres.SkippedTests;
 import java.io.File;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,6 +119,29 @@ final class Browser implements AutoCloseable {
             }
         });
         return this;
+    }
+
+    /** Opens the page of a run of {@code Stuck}. */
+    Browser openRun(String key) {
+        driver.executeScript(
+                "location.hash = arguments[0]",
+                "workflows?name=order&key=" + URLEncoder.encode(key, StandardCharsets.UTF_8));
+        return shows("order " + key.replace('\t', ' ') + " All runs");
+    }
+
+    /** Opens the page of a run, and returns its activity once that matches. */
+    String activity(String key, String pattern) {
+        openRun(key);
+        eventually(() -> assertThat(activity()).as(key).matches(pattern));
+        return activity();
+    }
+
+    /** Returns the activity on the page of a run. The due time is cut to its century. */
+    String activity() {
+        String script = "return document.querySelector('.card > p.note')?.innerText";
+        return String.valueOf(driver.executeScript(script))
+                .replaceAll("\\s+", " ")
+                .replaceFirst("(· due \\d\\d).*", "$1");
     }
 
     Browser press(CharSequence... keys) {

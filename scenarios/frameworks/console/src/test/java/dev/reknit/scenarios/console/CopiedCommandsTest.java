@@ -9,8 +9,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
@@ -102,13 +101,16 @@ class CopiedCommandsTest {
                 browser.matches("Refresh .*Copy waiting");
             }
             Jvm.paste(withPassword(browser.copy(0))); // Resumes the store.
+            application.ask("start message0");
+            String waiting = activity("message0", "waiting for the message amount until .*");
             for (Case each : ALL) {
                 if (each.outcome.equals("1")) {
+                    activity(each.key, Pattern.quote(waiting));
                     application.ask("send " + each.key);
                 }
                 assertThat(application.ask("await " + each.key)).as(each.key).isEqualTo(each.outcome);
             }
-            browser.click("Refresh").matches("Refresh done");
+            activity("wrong", "done.*");
             assertThat(browser.errors()).isEmpty();
         }
         assertThat(logged("> charge "))
@@ -117,12 +119,19 @@ class CopiedCommandsTest {
         assertThat(logged("> refund ")).containsExactly("paid");
     }
 
+    /** The page of a folder does not follow its run by itself. */
+    private String activity(String key, String pattern) {
+        browser.openRun(key);
+        Browser.eventually(
+                () -> assertThat(browser.click("Refresh").lacks("Loading").activity())
+                        .as(key)
+                        .matches(pattern));
+        return browser.activity();
+    }
+
     /** The first command of a paused store's page resumes it. */
     private String copyCommand(Case run) throws IOException {
-        browser.driver.executeScript(
-                "location.hash = arguments[0]",
-                "workflows?name=order&key=" + URLEncoder.encode(run.key, StandardCharsets.UTF_8));
-        browser.shows("order " + run.key.replace('\t', ' ') + " All runs", "blocked", "without compensation");
+        browser.openRun(run.key).shows("blocked", "without compensation");
         if (run.key.endsWith("-effect")) {
             browser.matches("If the call took effect: continue without.* If it did not, execute transfer again");
             browser.screenshot(run.key);

@@ -2,8 +2,10 @@ package dev.reknit.scenarios.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.acme.Branch;
 import com.acme.Payments;
 import com.acme.Shop;
+import com.acme.boot.SlowStop;
 import dev.reknit.cli.Reknit;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,6 +13,7 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
 import org.jclouds.ContextBuilder;
@@ -131,6 +134,104 @@ class TrueStateTest {
         assertThat(Jvm.paste(command)).contains("retry 1 run");
         Jvm.paste(browser.copy(0));
         browser.matches("Refresh done");
+    }
+
+    @Test
+    void overviewOfAStoreInUse_followsItsRuns() throws Exception {
+        Files.writeString(folder.resolve("reknit.properties"), "reknit.store.other.folder = other");
+        try (Jvm application = Jvm.start(folder, Branch.class.getName())) {
+            assertThat(application.ask("fine")).isEqualTo("done");
+            try (Jvm console = Jvm.console(folder, "reknit-store")) {
+                browser.driver.get(console.readLine());
+                browser.shows(HEALTHY, "The runs are as of");
+                application.ask("bug1");
+                application.ask("bug2");
+                browser.shows("2 runs of here are blocked").lacks(HEALTHY);
+            }
+        }
+    }
+
+    @Test
+    void namesakesOutagesSecretsAndTwoStores_areShownAsTheyAre() throws Exception {
+        Path keys = SharedStore.keyFile(folder, 1);
+        Files.writeString(folder.resolve("reknit.properties"), """
+                reknit.store.default.encryption = file:%s
+                reknit.store.default.backup.to = backups
+                reknit.store.other.folder = other
+                com.acme.Branch/call/CircuitBreaker/requestVolumeThreshold = 999
+                """.formatted(keys.getFileName()));
+        try (Jvm application = Jvm.start(folder, "-Dcom.acme.Branch/call/Retry/maxRetries=2", Branch.class.getName())) {
+            for (String each : List.of("down", "down", "down", "eu", "far", "backup")) {
+                application.ask(each);
+            }
+            try (Jvm console = Jvm.console(folder, application.process().pid(), "--values", "--key-file=" + keys)) {
+                browser.driver.get(console.readLine());
+                browser.shows("Breaker com.acme.eu.Branch.get(String) is open");
+                assertThat(Jvm.paste(browser.copy(0))).contains("com.acme.eu.Branch.get(String) CLOSED");
+                browser.click("Methods").shows("'com.acme.Branch.get(String)' open");
+                outagesAndOrigins(application);
+
+                browser.click("Workflows").shows("newest first").submit("search", "far");
+                browser.click("Search store other").shows("far there 1 done");
+
+                browser.click("Objects").click("@home").shows("setPassword(***)", "password = ***");
+                assertThat(Jvm.paste(browser.copy(0))).contains("@home");
+                browser.click("Backups").shows("working", "--backup 1");
+                Jvm.paste(browser.copy(0));
+                Jvm.paste(browser.copy(1).replace("--to restored", "--to " + folder.resolve("restored")));
+                application.close();
+                String ended = browser.shows("has ended").lacks("working").text();
+                String age = ended.replaceFirst(".*?backups (\\S+ \\w+ ago).*", "$1");
+                assertThat(age).endsWith(" ago");
+                browser.lacks("backups " + age);
+            }
+        }
+    }
+
+    private void outagesAndOrigins(Jvm application) throws IOException {
+        for (String each : List.of("down", "down", "up", "down", "down", "up")) {
+            application.ask(each);
+        }
+        browser.click("com.acme.Branch.call").shows("com.acme.Branch.call 2 ", "reknit.properties:4");
+        browser.screenshot("long-origins");
+        assertThat(browser.driver.executeScript("""
+                        const isCut = table => table.scrollWidth > table.clientWidth;
+                        const isBroken = origin => origin.innerText.endsWith(':4') && origin.offsetHeight > 25;
+                        return [...document.querySelectorAll('.columns .scroll')].some(isCut)
+                            || [...document.querySelectorAll('.origin')].some(isBroken);""")).isEqualTo(false);
+    }
+
+    @Test
+    void springBootApplicationThatIsStopping_showsItsRuns() throws Exception {
+        try (Jvm application = Jvm.start(folder, SlowStop.class.getName())) {
+            assertThat(application.readLine()).isEqualTo("blocked");
+            awaitBeans(application);
+            application.signal("TERM");
+            assertThat(application.readLine()).isEqualTo("stopping");
+            showsRunsOfStopping(application, "stuck order 1 blocked");
+        }
+    }
+
+    @Test
+    void consoleThatAttachesDuringAStop_showsTheRuns() throws Exception {
+        try (Jvm application = Jvm.start(folder, Payments.class.getName())) {
+            application.ask("Bug-1");
+            awaitBeans(application);
+            application.signal("TERM");
+            showsRunsOfStopping(application, "Bug-1 pay 1 blocked");
+        }
+    }
+
+    private static void awaitBeans(Jvm application) {
+        Browser.eventually(
+                () -> Jvm.paste("reknit runs " + application.process().pid() + " list --state=done"));
+    }
+
+    private void showsRunsOfStopping(Jvm application, String run) throws IOException {
+        try (Jvm console = Jvm.console(folder, application.process().pid())) {
+            browser.driver.get(console.readLine());
+            browser.shows("is stopping").lacks(HEALTHY).click("Workflows").shows(run);
+        }
     }
 
     @Test
