@@ -158,24 +158,9 @@ public final class Stuck {
             case "message" -> {
                 return amount();
             }
-            case "message-handler" -> {
-                try {
-                    return amount();
-                } finally {
-                    charge("notice");
-                }
-            }
+            case "message-handler", "sleep-handler" -> waitInHandler(key);
             case "sleep" -> Workflows.sleep(Duration.ofDays(3));
-            case "sleep-handler" -> {
-                try {
-                    Workflows.sleep(Duration.ofDays(3));
-                } finally {
-                    charge("notice");
-                }
-            }
-            case "parent" -> {
-                return Workflows.startChild(() -> linger(key)).await();
-            }
+            case "parent" -> awaitChild(key);
             case "message-and-charge" -> {
                 long sum = amount() + amount();
                 charge(key);
@@ -228,6 +213,23 @@ public final class Stuck {
             default -> {}
         }
         return charge(key);
+    }
+
+    /** Is a method of its own, since one call within {@code try} makes all calls of that name keep their thread. */
+    private static void waitInHandler(String key) {
+        try {
+            if (key.startsWith("sleep")) {
+                Workflows.sleep(Duration.ofDays(3));
+            } else {
+                amount();
+            }
+        } finally {
+            charge("notice");
+        }
+    }
+
+    private static void awaitChild(String key) {
+        Workflows.startChild(() -> linger(key)).await();
     }
 
     private static long amount() {
