@@ -72,6 +72,18 @@ public final class Stuck {
                 }
                 return "started";
             }
+            case "start" -> {
+                Workflows.start(() -> order(key, login()));
+                return "started";
+            }
+            case "change" -> {
+                BROKEN.add(key);
+                Workflows.find("order", key).orElseThrow().retry();
+                return "changed";
+            }
+            case "mistake" -> {
+                return Workflows.send("order", key, "amount", "text");
+            }
             case "send" -> {
                 return Workflows.send("order", key, "amount", 1L);
             }
@@ -133,6 +145,9 @@ public final class Stuck {
 
     @Workflow(name = "order", failOn = IllegalStateException.class)
     static Object order(@Key String key, Login login) {
+        if (key.startsWith("sleep") && BROKEN.contains(key)) {
+            quote(key); // A step that the history lacks.
+        }
         switch (key.replaceAll("\\d", "")) {
             case "body" -> failIfBroken(key);
             case "heap" -> {
@@ -143,6 +158,9 @@ public final class Stuck {
             case "message" -> {
                 return amount();
             }
+            case "message-handler", "sleep-handler" -> waitInHandler(key);
+            case "sleep" -> Workflows.sleep(Duration.ofDays(3));
+            case "parent" -> awaitChild(key);
             case "message-and-charge" -> {
                 long sum = amount() + amount();
                 charge(key);
@@ -197,6 +215,23 @@ public final class Stuck {
         return charge(key);
     }
 
+    /** Is a method of its own, since one call within {@code try} makes all calls of that name keep their thread. */
+    private static void waitInHandler(String key) {
+        try {
+            if (key.startsWith("sleep")) {
+                Workflows.sleep(Duration.ofDays(3));
+            } else {
+                amount();
+            }
+        } finally {
+            charge("notice");
+        }
+    }
+
+    private static void awaitChild(String key) {
+        Workflows.startChild(() -> linger(key)).await();
+    }
+
     private static long amount() {
         return Workflows.receive("amount", long.class, Duration.ofDays(1)).orElseThrow();
     }
@@ -236,6 +271,11 @@ public final class Stuck {
             new CompletableFuture<>().join();
         }
         return "paid";
+    }
+
+    @Workflow
+    static long linger(String key) {
+        return amount();
     }
 
     @Workflow
