@@ -50,11 +50,11 @@ class MetricsDocumentTest {
         return code;
     }
 
-    /** A tag and its values, sorted; the first has any value. */
+    /** A tag and its values, sorted; the first, and the id of a member, have any value. */
     private String tag(MeterType type, String tag) {
         Set<String> found = new TreeSet<>();
         found.add("`" + tag + "`");
-        if (!tag.equals(type.tags().get(0))) {
+        if (!tag.equals(type.tags().get(0)) && !tag.equals("member")) {
             metrics.meters().stream()
                     .filter(each -> each.type().equals(type))
                     .forEach(each -> found.add("`" + each.tags().get(tag) + "`"));
