@@ -30,7 +30,7 @@ final class JdbcMemberStore implements MemberStore {
 
     private synchronized Database database() {
         if (database == null) {
-            database = JdbcStore.connect(driver, url).once(Quorum.MAX_WAIT.toMillis());
+            database = JdbcStore.connect(driver, url).once(Quorum.PATIENCE.toMillis());
         }
         return database;
     }

@@ -11,8 +11,9 @@ public interface Coroutines {
     /**
      * Starts a guarded call, whose attempts return {@link SuspendedCall}s, and resumes the caller with its outcome.
      *
-     * @return Kotlin's marker for a suspension
+     * @return the result if the call has ended already, or else Kotlin's marker for a suspension
      */
+    @Nullable
     Object suspend(DeferredResult.Call<Object> call, Object continuation, Class<?> valueType);
 
     /** Returns the innermost attempt that a continuation belongs to; null if there is none. */

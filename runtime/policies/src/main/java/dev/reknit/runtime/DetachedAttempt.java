@@ -83,6 +83,17 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         }
     }
 
+    /** Starts the attempt if a thread is available now; otherwise fails it. */
+    public void startNow() {
+        count();
+        try {
+            DetachedThreads.executeNow(this, carried.isOfVirtualThread());
+        } catch (RejectedExecutionException noThread) {
+            uncount();
+            completeExceptionally(noThread);
+        }
+    }
+
     /**
      * Runs the attempt on the current thread, which must belong to a scheduler.
      *

@@ -83,6 +83,7 @@ public final class SuspendFunction implements DeferredResult<Object> {
     }
 
     @Override
+    @SuppressWarnings("NullAway") // The woven method returns this result, which a function may have as null at once.
     public Object defer(Call<Object> call) {
         return coroutines.suspend(call, Objects.requireNonNull(caller), valueType);
     }

@@ -590,7 +590,7 @@ public abstract class DecidingTransaction implements OuterTransaction {
     }
 
     @Override
-    public final void rollBack(AtomicUnit of) {
+    public final void takeBack(AtomicUnit of) {
         dismissAll(false);
         if (decision != null) {
             decision.rolledBack();

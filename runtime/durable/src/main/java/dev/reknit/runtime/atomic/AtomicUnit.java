@@ -524,10 +524,10 @@ public final class AtomicUnit extends HeldLocks {
     public void rollBack() {
         aborted = true;
         if (outer != null && !participants.contains(outer)) {
-            outer.rollBack(this);
+            outer.takeBack(this);
         }
         for (int i = 0; i < participants.size(); i++) { // Without a lambda or iterator, which would need heap.
-            participants.get(i).rollBack(this);
+            participants.get(i).takeBack(this);
         }
         participants.clear();
     }

@@ -65,7 +65,7 @@ public interface Participant {
     }
 
     /** Rolls back this participant's part, whether or not it is prepared. Does not throw. */
-    void rollBack(AtomicUnit unit);
+    void takeBack(AtomicUnit unit);
 
     /**
      * Reports that the outcome of this participant's prepared part is unknown, so no later change may depend on that

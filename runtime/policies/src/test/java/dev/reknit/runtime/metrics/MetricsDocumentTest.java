@@ -78,6 +78,7 @@ class MetricsDocumentTest {
                 RedundantMeters::new,
                 LockMeters::new,
                 each -> pool(each),
+                _ -> new MemberMeters(metrics, "a.B.pool", "first", () -> 0),
                 each -> new BackupMeters(metrics, "default", () -> 0),
                 each -> ClusterMeters.of(metrics, "default", any -> 0),
                 each -> new StoreMeters(metrics, "default", () -> 0, () -> 0, () -> 0),

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Quorum implements AutoCloseable {
     /** The default timeout of an operation. */
-    public static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    public static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final String VALUE = "value ";
     private static final int LONGEST_NAME = 200;
@@ -99,9 +99,9 @@ public final class Quorum implements AutoCloseable {
         }
     }
 
-    /** As {@link #open(List, Duration, ClassLoader)}, with {@link #MAX_WAIT} and the thread's class loader. */
+    /** As {@link #open(List, Duration, ClassLoader)}, with {@link #PATIENCE} and the thread's class loader. */
     public static Quorum open(List<String> members) {
-        return open(members, MAX_WAIT, Thread.currentThread().getContextClassLoader());
+        return open(members, PATIENCE, Thread.currentThread().getContextClassLoader());
     }
 
     /**

@@ -50,7 +50,7 @@ public final class QuorumLeaseStoreProvider implements LeaseStoreProvider {
      * @throws IllegalArgumentException if an address or the length is not allowed
      */
     public static LeaseStore open(String members, Duration length, @Nullable ClassLoader loader) {
-        long timeout = Math.min(Quorum.MAX_WAIT.toMillis(), Math.max(1, length.toMillis() / 3));
+        long timeout = Math.min(Quorum.PATIENCE.toMillis(), Math.max(1, length.toMillis() / 3));
         return Quorum.open(Locations.split(members), Duration.ofMillis(timeout), loader)
                 .leases(length);
     }

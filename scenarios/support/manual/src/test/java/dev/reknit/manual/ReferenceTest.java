@@ -114,7 +114,7 @@ class ReferenceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             permits of a bulkhead                 | runtime.bulkhead.BulkheadNumbers.MAX_PERMITS
-            outcomes in a breaker                 | runtime.circuitbreaker.BreakerNumbers.MOST_CALLS
+            outcomes in a breaker                 | runtime.circuitbreaker.BreakerNumbers.MAX_CALLS
             keys of a circuit breaker             | runtime.circuitbreaker.BreakerGroup.MAX_KEYS
             permits of a rolling rate limit       | runtime.ratelimit.RateLimitNumbers.MAX_ROLLING
             abandoned attempts that are still     | runtime.time.WorkerPool.DEFAULT_MAX

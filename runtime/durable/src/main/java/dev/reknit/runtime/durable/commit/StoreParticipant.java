@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link #finish}.
  * </ul>
  *
- * <p>In each role, {@link #rollBack} rolls back after a failure before the decision.
+ * <p>In each role, {@link #takeBack} rolls back after a failure before the decision.
  */
 final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;
@@ -137,7 +137,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     @Override
-    public void rollBack(AtomicUnit unit) {
+    public void takeBack(AtomicUnit unit) {
         changes.abandon();
         if (lastRecord != null && lastRecord.kind() == Kind.PREPARED) {
             appendOutcome(Kind.DROPPED);

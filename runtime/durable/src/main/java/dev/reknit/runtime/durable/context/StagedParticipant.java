@@ -8,6 +8,6 @@ import dev.reknit.runtime.atomic.Participant;
  * another participant to commit that record.
  */
 public interface StagedParticipant extends Participant {
-    /** Appends the changes as an ordinary commit record. {@link #finish} follows, or {@link #rollBack} to roll back. */
+    /** Appends the changes as an ordinary commit record. {@link #finish} follows, or {@link #takeBack} to roll back. */
     void stage(AtomicUnit unit);
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The object transaction calls {@link #prepare} and {@link #awaitPrepared} on all participants but the
  * <i>decider</i>, whose commit determines the outcome. It then calls {@link #decide} on the decider, and then {@link #finish} or {@link
- * #rollBack}. {@code recordWriter} writes only to memory; {@code rows.send()} passes the records of all objects of the
+ * #takeBack}. {@code recordWriter} writes only to memory; {@code rows.send()} passes the records of all objects of the
  * store to the database, once. There are three cases:
  *
  * <ul>
@@ -160,8 +160,8 @@ final class SharedParticipant implements RowParticipant {
     }
 
     @Override
-    public void rollBack(AtomicUnit unit) {
-        recordWriter.rollBack(unit);
+    public void takeBack(AtomicUnit unit) {
+        recordWriter.takeBack(unit);
         rows.rollingBack();
     }
 

@@ -56,7 +56,7 @@ class MissingDeciderTest {
         public void finish(AtomicUnit unit) {}
 
         @Override
-        public void rollBack(AtomicUnit unit) {}
+        public void takeBack(AtomicUnit unit) {}
 
         @Override
         public void doubt(AtomicUnit unit) {}

@@ -30,7 +30,7 @@ class ArgumentsTest {
     private final BlockingQueue<String> mails = new LinkedBlockingQueue<>();
 
     @ParameterizedTest
-    @CsvSource({"KILLED,false", "KILLED,true", "IN_GOOD_ORDER,false"})
+    @CsvSource({"KILLED,false", "KILLED,true", "CLEANLY,false"})
     void elementsOfTheState_keepTheirIdentityInTheNextRun(End end, boolean checkpoint) throws Exception {
         String then = "[] []";
         for (int run = 1; run < 4; run++) {
