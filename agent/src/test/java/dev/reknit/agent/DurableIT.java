@@ -110,6 +110,9 @@ class DurableIT {
                 .classPath(classPath.toArray(Path[]::new))
                 .option("-Dreknit.store.default.folder=" + folder.resolve("store"))
                 .main(Shopper.class);
+        assertThat(shopper.run().errors()).contains("Shelf was not constructed", "state=com.acme.*");
+
+        shopper = shopper.option("-Dreknit.agent.state=com.acme.*");
 
         assertThat(shopper.run().ok().out()).isEqualTo("[early0]\n");
         assertThat(shopper.run().ok().out()).isEqualTo("[early0, early0]\n");
