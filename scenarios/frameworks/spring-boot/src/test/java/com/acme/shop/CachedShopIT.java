@@ -40,8 +40,10 @@ class CachedShopIT {
                 "-jar",
                 way.jar(),
                 "extract",
-                "--destination=extracted",
-                "--application-filename=shop.jar");
+                "--destination",
+                "extracted",
+                "--application-filename",
+                "shop.jar");
         try (PostgresServer postgres = new PostgresServer()) {
             try (Application shop = new Application(way, folder, postgres.url(), JAR, List.of())) {
                 assertThat(shop.post("/customers/ann/orders/lamp")).isEqualTo(new Answer(200, "4"));
@@ -51,6 +53,7 @@ class CachedShopIT {
                     way.options(),
                     "-XX:AOTCacheOutput=shop.aot",
                     "-Dspring.context.exit=onRefresh",
+                    "-Dreknit/trainingRun=temporary",
                     "-jar",
                     JAR,
                     "--spring.datasource.url=" + postgres.url());
