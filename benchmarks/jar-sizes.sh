@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 version=0.1.0-SNAPSHOT
-artifacts=(annotations policies state store backup shipping durable runtime jdbc workflow cluster s3 sftp reactor kotlin
+artifacts=(annotations policies state store backup shipping durable runtime jdbc workflow spring-ai cluster s3 sftp reactor kotlin
     micrometer opentelemetry bucket4j microprofile spring-boot-starter spring-boot-starter-test testkit aspectj weaver agent)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

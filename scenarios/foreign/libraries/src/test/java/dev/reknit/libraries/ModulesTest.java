@@ -290,7 +290,11 @@ class ModulesTest {
 
         Project advised = new Project(AGENT, folder).module(true, order).module(reading);
         assertThat(advised.run(MAIN)).containsExactly("{0=false true [2 of 0, 1 of 0]}");
-        assertThat(advised.log()).doesNotContain("WARN");
+        // The unwoven build has saved its changed class at once, including the transient field.
+        assertThat(advised.log().lines().filter(each -> each.contains("WARN")))
+                .singleElement()
+                .asString()
+                .contains("RECOVERY_UNKNOWN_FIELDS", "Order.log");
     }
 
     @Test
