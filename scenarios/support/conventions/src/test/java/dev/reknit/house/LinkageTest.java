@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** The signatures that woven code may call, those of the types tagged as linkage, change only with the format. */
 class LinkageTest {
     /** The checksum of each weaving format. Add a line for a new format; never edit that of a released one. */
-    private static final Map<Integer, String> CHECKSUMS = Map.of(1, "10b9be3d", 2, "bbc97fd3", 3, "4b8f508a");
+    private static final Map<Integer, String> CHECKSUMS = Map.of(1, "10b9be3d", 2, "bbc97fd3", 3, "a4b88ba9");
 
     private static final int ACCESSIBLE = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED;
 

@@ -24,6 +24,8 @@ class LocationParsingTest {
             SourceProbe Path.of FILE
             StoreChecks Path.of FolderStoreProvider.defaultFolder
             StoreSettings Path.of otherwise
+            # A file of arguments, which picocli opens in the same way.
+            Reknit new File each.substring
             # Supplied by the JVM or by Maven.
             AbstractWeaveMojo Path.of each
             AbstractWeaveMojo Path.of project.getBuild
